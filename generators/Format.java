@@ -5,7 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 // ScriptImports looks up which classes Kafka's packages contain.
 //DEPS org.apache.kafka:kafka-clients:4.4.0
-//SOURCES *.java
+//SOURCES *.java ../scripts/lib/core/cli/Jvm.java
 // The formatter parses with the JDK's own compiler, whose packages are not exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Formats the Java sources with palantir-java-format. It then regenerates the standalone scripts, the source lists in
- * scripts/sources, and parts of pom.xml.
+ * scripts/sources, and parts of pom.xml and of the catalog.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
  * ones, and JBang would read neither.
@@ -94,6 +94,7 @@ class Format implements Callable<Integer> {
             if (files.isEmpty()) {
                 (check ? SourceLists.findOutdated() : SourceLists.update()).forEach(this::report);
                 update(Pom.FILE, Files.readString(Pom.FILE), Pom.generate());
+                update(Catalog.FILE, Files.readString(Catalog.FILE), Catalog.generate());
             } else {
                 cache.keepEarlierEntries();
                 if (files.stream().anyMatch(file -> isBelow("scripts", file)) && Files.isDirectory(SourceLists.LISTS)) {

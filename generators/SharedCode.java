@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.lang.model.element.Modifier;
 
@@ -26,6 +28,7 @@ import javax.lang.model.element.Modifier;
 final class SharedCode {
     private static final Path CORE = Path.of("scripts", "lib", "core");
     private static final Path RULES = CORE.resolve("kafka");
+    private static final Path REQUESTS = CORE.resolve("observer");
 
     /** The members of this class become members of the script itself. */
     static final String INLINED = "ExitCodes";
@@ -78,16 +81,27 @@ final class SharedCode {
         return used.simple;
     }
 
+    /** The requests and the rules come first, because they are a part of the script's job. */
     String text() {
-        StringBuilder rules = new StringBuilder("\n\n// ---- Kafka's rules, from " + RULES + " ----\n");
-        StringBuilder rest = new StringBuilder("\n\n// ---- Shared code, from the rest of " + CORE + " ----\n");
-        rest.append(copied.get(INLINED).members());
-        for (Original original : copied.values()) {
-            if (!original.name.equals(INLINED)) {
-                (original.source.file().startsWith(RULES) ? rules : rest).append(original.asNestedClass());
-            }
-        }
-        return rules.append(rest).toString();
+        return section("Requests to the nodes and the quorum, from " + REQUESTS, classesIn(REQUESTS::equals))
+                + section("Kafka's rules, from " + RULES, classesIn(RULES::equals))
+                + section(
+                        "Shared code, from the rest of " + CORE,
+                        copied.get(INLINED).members()
+                                + classesIn(directory -> !directory.equals(REQUESTS) && !directory.equals(RULES)));
+    }
+
+    private static String section(String heading, String code) {
+        return code.isEmpty() ? "" : "\n\n// ---- " + heading + " ----\n" + code;
+    }
+
+    private String classesIn(Predicate<Path> isWantedDirectory) {
+        return copied.values().stream()
+                .filter(original -> !original.name.equals(INLINED))
+                .filter(original ->
+                        isWantedDirectory.test(original.source.file().getParent()))
+                .map(Original::asNestedClass)
+                .collect(Collectors.joining());
     }
 
     /** Repeats until nothing is added, because each copied member may use further ones. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import scripts.lib.core.cli.Jvm;
 
 /**
  * Assembles a standalone script from its package in {@code scripts/lib/steps}. The package's {@code NAMECommand}
@@ -21,8 +22,8 @@ record StandaloneScript(String name, Path directory) {
 
     private static final String READING_ADVICE = """
          *
-         * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
-         * which connects to the cluster and lets this file run alone.
+         * <p>After the script's own code come the Kafka rules and requests that it uses. You can stop reading at
+         * "Shared code", which connects to the cluster and lets this file run alone.
          */
         """;
 
@@ -123,13 +124,14 @@ record StandaloneScript(String name, Path directory) {
         header.append("// A contribution belongs in " + directory + ", from which './jbang format' assembles it.\n");
         header.append(Seal.PLACEHOLDER);
         reasonsByDirective.forEach((directive, reason) -> header.append(reason + directive + "\n"));
+        header.append("// These options keep the JVM's own warnings out of the result on stdout.\n");
+        header.append("//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS) + "\n");
         return header + "//DESCRIPTION " + description() + "\n";
     }
 
     /** The first alias of a script is its main name. */
     private String description() throws IOException {
-        var aliases = (Map<?, ?>)
-                JSON.std.mapFrom(Path.of("jbang-catalog.json").toFile()).get("aliases");
+        var aliases = (Map<?, ?>) JSON.std.mapFrom(Catalog.FILE.toFile()).get("aliases");
         for (Object alias : aliases.values()) {
             if (alias instanceof Map<?, ?> fields && file().equals(Path.of((String) fields.get("script-ref")))) {
                 return (String) fields.get("description");

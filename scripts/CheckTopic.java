@@ -45,6 +45,7 @@ import scripts.lib.options.checks.VerdictOutput;
  */
 @Command(
         name = "check-topic",
+        customSynopsis = "check-topic --topic TOPIC,... [OPTION...]",
         header = {
             "./jbang check-topic --topic critical_data",
             "./jbang check-topic --topic orders --identity '(.*)-(\\d+)'"

@@ -2,13 +2,15 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e0a1867b
+// The formatter notices an edit by this checksum: b8b1850d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+// These options keep the JVM's own warnings out of the result on stdout.
+//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //DESCRIPTION Creates a topic and waits until every partition has a leader and a full ISR
 
 package scripts;
@@ -53,6 +55,7 @@ import org.apache.kafka.common.utils.internals.LogContext;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -60,13 +63,12 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Creates topics, and waits until a producer can use them.
  *
- * <p>The essential call is {@code admin.createTopics(List.of(new NewTopic(name, partitions, replicas))).all().get()}.
- * It returns as soon as the topic is in the controller's log, but the brokers learn of the topic later. This script
- * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
- * doesn't get an UnknownTopicOrPartitionException.
+ * <p>The essential call is {@code admin.createTopics(topics, options)}. It completes as soon as the topics are in the
+ * controller's log, but the brokers learn of them later. This script also waits until every partition has a full ISR
+ * and a leader that responds, so that a producer that starts next doesn't get an UnknownTopicOrPartitionException.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
- * which connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules and requests that it uses. You can stop reading at
+ * "Shared code", which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "create-topic",
@@ -1041,9 +1043,8 @@ public class CreateTopic implements Callable<Integer> {
 
         protected List<String> read(String argument) {
             try {
-                byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
-                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                return InputParser.splitArguments(text);
+                return InputParser.splitArguments(
+                        TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
             }
@@ -1897,11 +1898,9 @@ public class CreateTopic implements Callable<Integer> {
     }
 
     /**
-     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
-     * min.insync.replicas at their dots.
+     * Arranges picocli's help: the examples from the command's {@code header}, the usage, and the options in groups.
      */
-    public static class HelpLayout implements CommandLine.IHelpSectionRenderer {
+    public record HelpLayout(UnaryOperator<String> adaptAdvice) implements CommandLine.IHelpSectionRenderer {
         /**
          * Starts a group of options. It continues until the next group in the same class. Equal titles are merged. An
          * {@code @ArgGroup} would also print a heading, but it forgets the group's earlier options if the user repeats
@@ -1914,139 +1913,71 @@ public class CreateTopic implements Callable<Integer> {
 
         static final String COMMON_GROUP = "Common options";
 
-        private static final String DEFAULT_GROUP = "Options";
-        private static final int WIDTH = 80;
-        private static final int DESCRIPTION_COLUMN = 26;
-        private static final String USAGE_PREFIX = "Usage: ";
-        private static final String CONTINUATION = " \\";
-
-        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
-        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
-
-        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
-        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+        private static final int PAGE_COLUMNS = 80;
+        private static final int DESCRIPTION_COLUMNS = 50;
 
         void install(CommandLine line) {
+            line.getCommandSpec().usageMessage().sortOptions(false);
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", this));
         }
 
         @Override
         public String render(CommandLine.Help help) {
-            CommandLine.Model.CommandSpec command = help.commandSpec();
-            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+            var texts = help.commandSpec().usageMessage();
+            StringJoiner page = new StringJoiner(System.lineSeparator());
+            page.add(lines("Examples:\n  " + adaptAdvice.apply(String.join("\n  ", texts.header()))));
+            page.add(lines(wrap(texts.description(), PAGE_COLUMNS)));
 
-            StringBuilder page = new StringBuilder();
-            if (texts.header().length > 0) {
-                page.append("Examples:\n");
-                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
-                page.append('\n');
-            }
+            var parameters = help.commandSpec().positionalParameters().stream()
+                    .map(each -> each.toBuilder()
+                            .description(wrap(each.description(), DESCRIPTION_COLUMNS))
+                            .build());
+            page.add(help.fullSynopsis() + help.parameterList(parameters.toList()));
 
-            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
-            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
-            if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(0, texts.footer()));
-            }
-            return page.toString().replace("\n", System.lineSeparator());
+            optionsByGroup(help.commandSpec().options())
+                    .forEach(
+                            (title, options) -> page.add(lines(title + ":") + help.optionListExcludingGroups(options)));
+            return page + (texts.footer().length == 0 ? "" : lines("\n" + wrap(texts.footer(), PAGE_COLUMNS)));
         }
 
-        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
-        private static String fold(String example) {
-            if (example.length() <= WIDTH) {
-                return example.stripTrailing() + "\n";
-            }
-
-            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
-            if (!start.lookingAt()) {
-                return example + "\n";
-            }
-            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
-        }
-
-        /** Adds the required options to picocli's abbreviated synopsis. */
-        private String usage(CommandLine.Help help) {
-            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX
-                        + Invocation.adaptCommands(help.customSynopsis()).replace(System.lineSeparator(), "\n");
-            }
-
-            String required = help.commandSpec().options().stream()
-                    .filter(option -> option.required())
-                    .map(option -> label(option) + " ")
-                    .collect(joining());
-            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
-            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
-        }
-
-        private Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
-            Map<String, String> rows = new LinkedHashMap<>();
-            for (var parameter : command.positionalParameters()) {
-                if (!parameter.hidden()) {
-                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+        private Map<String, List<OptionSpec>> optionsByGroup(List<OptionSpec> options) {
+            Map<String, List<OptionSpec>> groups = new LinkedHashMap<>();
+            Map<Class<?>, String> titleByClass = new HashMap<>();
+            for (OptionSpec option : options) {
+                String title = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : "Options";
+                if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    Optional.ofNullable(element.getAnnotation(Group.class))
+                            .ifPresent(group -> titleByClass.put(member.getDeclaringClass(), group.value()));
+                    title = titleByClass.getOrDefault(member.getDeclaringClass(), title);
                 }
-            }
-
-            Map<Class<?>, String> titles = new HashMap<>();
-            for (var option : command.options()) {
-                String title = titleOf(option, titles);
                 if (!option.hidden()) {
-                    rows.merge(title, row(label(option), option.description()), String::concat);
+                    String text = wrap(option.description(), DESCRIPTION_COLUMNS);
+                    groups.computeIfAbsent(title, any -> new ArrayList<>())
+                            .add(option.toBuilder()
+                                    .names(option.names())
+                                    .description(text)
+                                    .build());
                 }
             }
 
             // The common options come last, wherever the command declares them.
-            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
-            return rows;
+            groups.put(COMMON_GROUP, groups.remove(COMMON_GROUP));
+            return groups;
         }
 
-        /** Call this in the order of the options, with a map that remembers the current group of each class. */
-        private static String titleOf(CommandLine.Model.OptionSpec option, Map<Class<?>, String> titles) {
-            String fallback = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
-            if (!(option.userObject() instanceof Member member && member instanceof AnnotatedElement element)) {
-                return fallback;
-            }
-
-            if (element.isAnnotationPresent(Group.class)) {
-                titles.put(
-                        member.getDeclaringClass(),
-                        element.getAnnotation(Group.class).value());
-            }
-            return titles.getOrDefault(member.getDeclaringClass(), fallback);
+        /** Picocli would break a line inside a name such as min.insync.replicas, so it gets lines that already fit. */
+        private String wrap(String[] paragraphs, int columns) {
+            String text = adaptAdvice.apply(
+                    String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
+            return String.join(
+                    "\n",
+                    text.lines()
+                            .map(line -> TerminalWidth.wrap(line, columns, 0))
+                            .toList());
         }
 
-        private static String label(CommandLine.Model.OptionSpec option) {
-            String names = String.join(", ", option.names());
-            if (option.arity().max() == 0) {
-                return names;
-            }
-            return option.arity().min() == 0
-                    ? names + "[=" + option.paramLabel() + "]"
-                    : names + " " + option.paramLabel();
-        }
-
-        /** The description starts on the next line if the label is too long. */
-        private String row(String label, String[] description) {
-            String start = "  " + label;
-            String text = wrap(DESCRIPTION_COLUMN, description);
-            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
-            return fits ? start + text.substring(start.length()) : start + "\n" + text;
-        }
-
-        private String wrap(int indent, String... paragraphs) {
-            StringBuilder text = new StringBuilder();
-            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                String line = (" ".repeat(indent) + paragraph).stripTrailing();
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
-                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
-                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
-                text.append('\n');
-            }
-            return text.toString();
-        }
-
-        /** The texts in picocli's annotations are format strings. */
-        String expand(String text) {
-            return Invocation.adaptCommands(text.replace("%n", "\n").replace("%%", "%"));
+        private static String lines(String text) {
+            return (text + "\n").replace("\n", System.lineSeparator());
         }
     }
 
@@ -2088,9 +2019,16 @@ public class CreateTopic implements Callable<Integer> {
         /** Replaces "-" with the words on stdin. */
         public static List<String> expandStdin(Collection<String> arguments) {
             return arguments.stream()
-                    .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
-                    .map(word -> word.replace(TextDecoder.BYTE_ORDER_MARK, ""))
+                    .flatMap(word -> word.equals("-") ? new Scanner(readStdin()).tokens() : Stream.of(word))
                     .toList();
+        }
+
+        private static String readStdin() {
+            try {
+                return TextDecoder.decode(TextDecoder.readSmall(System.in));
+            } catch (IOException e) {
+                throw new Exit(USAGE, "Cannot read stdin: " + e.getMessage() + ".");
+            }
         }
 
         /** Splits the text of an argument file by picocli's rules for quotes and comments. */
@@ -2973,7 +2911,7 @@ public class CreateTopic implements Callable<Integer> {
                     .setExecutionStrategy(this::execute)
                     .setParameterExceptionHandler(this::explainUsage)
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            new HelpLayout().install(commandLine);
+            new HelpLayout(Invocation::adaptCommands).install(commandLine);
 
             // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
             CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
@@ -3619,6 +3557,10 @@ public class CreateTopic implements Callable<Integer> {
          * row is returned unchanged for the caller to truncate.
          */
         public static String wrap(String line, int width) {
+            return wrap(line, width, HANGING_INDENT_COLUMNS);
+        }
+
+        static String wrap(String line, int width, int hangingColumns) {
             if (length(line) <= width) {
                 return line;
             }
@@ -3632,11 +3574,11 @@ public class CreateTopic implements Callable<Integer> {
             }
 
             int textStart = line.length() - line.stripLeading().length();
-            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+            return wrapFrom(line, textStart, textStart + hangingColumns, width);
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        static String wrapFrom(String line, int start, int indentColumns, int width) {
+        private static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -3675,27 +3617,31 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** Decodes a user's file, whichever encoding the editor has chosen. */
+    /** Turns bytes into text for the six scripts, which would gain nothing from a library for so little. */
     public static final class TextDecoder {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        public static final String BYTE_ORDER_MARK = "\ufeff";
-
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        private static final String UNSUPPORTED = "the file's encoding isn't supported. Save the file as UTF-8";
 
         private static final int MAX_FILE_BYTES = 4 << 20;
 
         /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
         public static byte[] readSmallFile(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
-                byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-                if (bytes.length > MAX_FILE_BYTES) {
-                    throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
-                }
-                return bytes;
+                return readSmall(in);
             }
+        }
+
+        public static byte[] readSmall(InputStream in) throws IOException {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
+            }
+            return bytes;
         }
 
         /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
@@ -3708,14 +3654,18 @@ public class CreateTopic implements Callable<Integer> {
             // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
             boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
             if (isGarbled || text.contains("\0")) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+                throw new IOException(UNSUPPORTED);
             }
             return properties;
         }
 
+        public static String decode(byte[] bytes) throws IOException {
+            return decodeUnicode(bytes).orElseThrow(() -> new IOException(UNSUPPORTED));
+        }
+
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
         public static Optional<String> decodeUnicode(byte[] bytes) {
-            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String utf8 = new String(bytes, UTF_8).replaceAll("(?m)^\ufeff", "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }

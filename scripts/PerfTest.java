@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: adbe5461
+// The formatter notices an edit by this checksum: c23a9ef0
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -12,6 +12,8 @@
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
+// These options keep the JVM's own warnings out of the result on stdout.
+//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
 
 package scripts;
@@ -73,6 +75,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -84,8 +87,8 @@ import picocli.CommandLine.TypeConversionException;
  * is called coordinated omission. At a limited rate, this script therefore also measures the response time, which
  * starts when a record was due. Every record is counted, in microseconds of the monotonic clock.
  *
- * <p>After the script's own code come the Kafka rules that it uses. You can stop reading at "Shared code",
- * which connects to the cluster and lets this file run alone.
+ * <p>After the script's own code come the Kafka rules and requests that it uses. You can stop reading at
+ * "Shared code", which connects to the cluster and lets this file run alone.
  */
 @Command(
         name = "perf",
@@ -2526,6 +2529,181 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    // ---- Requests to the nodes and the quorum, from scripts/lib/core/observer ----
+
+    /**
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
+     * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
+     */
+    public static final class QuorumRequests {
+        /** Asks through any broker, with the admin client's own timeout. */
+        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
+            return describe(admin, null);
+        }
+
+        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
+                throws ExecutionException, InterruptedException {
+            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
+                    .quorumInfo()
+                    .get();
+        }
+    }
+
+    /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
+    public static final class StallDiagnosis {
+        /** A notice about the stall is waiting, so the search gets less time than other steps. */
+        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
+
+        private static final int LOOKUP_MS = 3_000;
+        private static final int PROBE_TIMEOUT_MS = 1_000;
+        private static final int QUORUM_TIMEOUT_MS = 1_500;
+        private static final int MAX_NAMES = 8;
+
+        private final Clients clients;
+        private final List<String> topics;
+        private final List<Node> brokers = new ArrayList<>();
+        private final List<PartitionReplicas> partitions = new ArrayList<>();
+        private int probeTimeoutMs = PROBE_TIMEOUT_MS;
+        private boolean isMinIsrDenied;
+        private boolean isTopicMissing;
+        private boolean isQuorumSilent;
+
+        private StallDiagnosis(Clients clients, List<String> topics) {
+            this.clients = clients;
+            this.topics = topics;
+        }
+
+        /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
+        public static String explain(Clients clients, List<String> topics, Optional<String> clientFinding) {
+            StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
+            try {
+                diagnosis.readMetadata();
+                return diagnosis.describeCause(diagnosis.checkBrokers(), clientFinding);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return "The search for the cause was interrupted.";
+            }
+        }
+
+        private void readMetadata() throws InterruptedException {
+            try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(CONNECT_TIMEOUT))) {
+                int timeoutMs = client.contact().extend(LOOKUP_MS);
+                probeTimeoutMs = client.contact().extend(PROBE_TIMEOUT_MS);
+                Admin admin = client.admin();
+                brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
+                for (TopicDescription topic :
+                        admin.describeTopics(topics).allTopicNames().get().values()) {
+                    topic.partitions()
+                            .forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+                }
+
+                MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
+                isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
+                MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
+                partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+                isQuorumSilent = isQuorumSilent(client);
+            } catch (ExecutionException | RuntimeException e) {
+                // The bootstrap addresses can still be probed.
+                isTopicMissing = e.getCause() instanceof UnknownTopicOrPartitionException;
+            }
+        }
+
+        /**
+         * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
+         * responds for some seconds. That only delays one hint, so the voters' fetch times aren't judged here.
+         */
+        private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
+            try {
+                return QuorumRequests.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
+                                .leaderId()
+                        < 0;
+            } catch (ExecutionException e) {
+                return e.getCause() instanceof RetriableException;
+            }
+        }
+
+        /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
+        private Map<Node, PortState> checkBrokers() {
+            List<Node> nodes = new ArrayList<>(brokers);
+            if (partitions.isEmpty()) {
+                nodes.addAll(0, Endpoint.parse(clients.addresses()));
+            } else {
+                nodes.removeIf(node -> partitions.stream()
+                        .noneMatch(partition -> partition.replicas().contains(node.id())));
+            }
+
+            return NodeClient.checkAll(clients, nodes, probeTimeoutMs);
+        }
+
+        private static List<String> addressesWith(Map<Node, PortState> ports, Predicate<PortState> condition) {
+            return ports.keySet().stream()
+                    .filter(node -> condition.test(ports.get(node)))
+                    .map(Endpoint::address)
+                    .distinct()
+                    .toList();
+        }
+
+        /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
+        private String describeCause(Map<Node, PortState> ports, Optional<String> clientFinding) {
+            List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
+            List<String> sentences = new ArrayList<>();
+            describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
+            if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
+                describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
+                if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
+                    sentences.add("Replicas are missing, and the min ISR is unknown."
+                            + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
+                }
+            }
+
+            List<String> silent = addressesWith(ports, PortState::hasFailed);
+            if (!silent.isEmpty()) {
+                sentences.add("There is no response from " + Phrases.firstOf(silent, MAX_NAMES) + ".");
+            }
+            List<String> rejecting = addressesWith(ports, PortState.REJECTS::equals);
+            if (!rejecting.isEmpty()) {
+                sentences.add("The credentials or the TLS handshake are rejected at "
+                        + Phrases.firstOf(rejecting, MAX_NAMES) + ".");
+            }
+            clientFinding.ifPresent(sentences::add);
+            if (isTopicMissing) {
+                sentences.add(
+                        (topics.size() == 1 ? "Topic " + topics.get(0) : "One of the topics") + " no longer exists.");
+            }
+            if (isQuorumSilent) {
+                sentences.add("No active controller responded, so an election is running or the quorum may be lost.");
+            }
+            if (sentences.isEmpty()) {
+                String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
+                sentences.add(outcome + " Run './jbang health' to check the cluster.");
+            }
+            return String.join(" ", sentences);
+        }
+
+        private static boolean mayBeUnderMinIsr(AffectedPartition partition) {
+            return !partition.state().blocksWrites()
+                    && partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR;
+        }
+
+        private static Optional<String> describeState(List<AffectedPartition> affected, PartitionState state) {
+            List<AffectedPartition> found = affected.stream()
+                    .filter(partition -> partition.state() == state)
+                    .toList();
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+
+            Set<Integer> missing = new TreeSet<>();
+            found.forEach(partition -> missing.addAll(partition.missing()));
+            String names =
+                    Phrases.firstOf(found.stream().map(AffectedPartition::name).toList(), MAX_NAMES);
+            String condition = state == PartitionState.NO_LEADER ? "offline" : "under min ISR, which blocks acks=all";
+            String nodes = (missing.size() == 1 ? "node " : "nodes ") + Phrases.firstOf(missing, MAX_NAMES);
+            return Optional.of(names + (found.size() == 1 ? " is " : " are ") + condition + "."
+                    + (missing.isEmpty() ? "" : " The ISR lacks " + nodes + "."));
+        }
+    }
+
     // ---- Kafka's rules, from scripts/lib/core/kafka ----
 
     /** Gives each value of the producer's acks setting one spelling. In Kafka, -1 means the same as "all". */
@@ -3011,9 +3189,8 @@ public class PerfTest implements Callable<Integer> {
 
         protected List<String> read(String argument) {
             try {
-                byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
-                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-                return InputParser.splitArguments(text);
+                return InputParser.splitArguments(
+                        TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
             }
@@ -3997,11 +4174,9 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /**
-     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
-     * min.insync.replicas at their dots.
+     * Arranges picocli's help: the examples from the command's {@code header}, the usage, and the options in groups.
      */
-    public static class HelpLayout implements CommandLine.IHelpSectionRenderer {
+    public record HelpLayout(UnaryOperator<String> adaptAdvice) implements CommandLine.IHelpSectionRenderer {
         /**
          * Starts a group of options. It continues until the next group in the same class. Equal titles are merged. An
          * {@code @ArgGroup} would also print a heading, but it forgets the group's earlier options if the user repeats
@@ -4014,139 +4189,71 @@ public class PerfTest implements Callable<Integer> {
 
         static final String COMMON_GROUP = "Common options";
 
-        private static final String DEFAULT_GROUP = "Options";
-        private static final int WIDTH = 80;
-        private static final int DESCRIPTION_COLUMN = 26;
-        private static final String USAGE_PREFIX = "Usage: ";
-        private static final String CONTINUATION = " \\";
-
-        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
-        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
-
-        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
-        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+        private static final int PAGE_COLUMNS = 80;
+        private static final int DESCRIPTION_COLUMNS = 50;
 
         void install(CommandLine line) {
+            line.getCommandSpec().usageMessage().sortOptions(false);
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", this));
         }
 
         @Override
         public String render(CommandLine.Help help) {
-            CommandLine.Model.CommandSpec command = help.commandSpec();
-            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+            var texts = help.commandSpec().usageMessage();
+            StringJoiner page = new StringJoiner(System.lineSeparator());
+            page.add(lines("Examples:\n  " + adaptAdvice.apply(String.join("\n  ", texts.header()))));
+            page.add(lines(wrap(texts.description(), PAGE_COLUMNS)));
 
-            StringBuilder page = new StringBuilder();
-            if (texts.header().length > 0) {
-                page.append("Examples:\n");
-                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
-                page.append('\n');
-            }
+            var parameters = help.commandSpec().positionalParameters().stream()
+                    .map(each -> each.toBuilder()
+                            .description(wrap(each.description(), DESCRIPTION_COLUMNS))
+                            .build());
+            page.add(help.fullSynopsis() + help.parameterList(parameters.toList()));
 
-            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
-            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
-            if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(0, texts.footer()));
-            }
-            return page.toString().replace("\n", System.lineSeparator());
+            optionsByGroup(help.commandSpec().options())
+                    .forEach(
+                            (title, options) -> page.add(lines(title + ":") + help.optionListExcludingGroups(options)));
+            return page + (texts.footer().length == 0 ? "" : lines("\n" + wrap(texts.footer(), PAGE_COLUMNS)));
         }
 
-        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
-        private static String fold(String example) {
-            if (example.length() <= WIDTH) {
-                return example.stripTrailing() + "\n";
-            }
-
-            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
-            if (!start.lookingAt()) {
-                return example + "\n";
-            }
-            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
-        }
-
-        /** Adds the required options to picocli's abbreviated synopsis. */
-        private String usage(CommandLine.Help help) {
-            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
-                return USAGE_PREFIX
-                        + Invocation.adaptCommands(help.customSynopsis()).replace(System.lineSeparator(), "\n");
-            }
-
-            String required = help.commandSpec().options().stream()
-                    .filter(option -> option.required())
-                    .map(option -> label(option) + " ")
-                    .collect(joining());
-            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
-            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
-        }
-
-        private Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
-            Map<String, String> rows = new LinkedHashMap<>();
-            for (var parameter : command.positionalParameters()) {
-                if (!parameter.hidden()) {
-                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+        private Map<String, List<OptionSpec>> optionsByGroup(List<OptionSpec> options) {
+            Map<String, List<OptionSpec>> groups = new LinkedHashMap<>();
+            Map<Class<?>, String> titleByClass = new HashMap<>();
+            for (OptionSpec option : options) {
+                String title = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : "Options";
+                if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    Optional.ofNullable(element.getAnnotation(Group.class))
+                            .ifPresent(group -> titleByClass.put(member.getDeclaringClass(), group.value()));
+                    title = titleByClass.getOrDefault(member.getDeclaringClass(), title);
                 }
-            }
-
-            Map<Class<?>, String> titles = new HashMap<>();
-            for (var option : command.options()) {
-                String title = titleOf(option, titles);
                 if (!option.hidden()) {
-                    rows.merge(title, row(label(option), option.description()), String::concat);
+                    String text = wrap(option.description(), DESCRIPTION_COLUMNS);
+                    groups.computeIfAbsent(title, any -> new ArrayList<>())
+                            .add(option.toBuilder()
+                                    .names(option.names())
+                                    .description(text)
+                                    .build());
                 }
             }
 
             // The common options come last, wherever the command declares them.
-            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
-            return rows;
+            groups.put(COMMON_GROUP, groups.remove(COMMON_GROUP));
+            return groups;
         }
 
-        /** Call this in the order of the options, with a map that remembers the current group of each class. */
-        private static String titleOf(CommandLine.Model.OptionSpec option, Map<Class<?>, String> titles) {
-            String fallback = option.usageHelp() || option.versionHelp() ? COMMON_GROUP : DEFAULT_GROUP;
-            if (!(option.userObject() instanceof Member member && member instanceof AnnotatedElement element)) {
-                return fallback;
-            }
-
-            if (element.isAnnotationPresent(Group.class)) {
-                titles.put(
-                        member.getDeclaringClass(),
-                        element.getAnnotation(Group.class).value());
-            }
-            return titles.getOrDefault(member.getDeclaringClass(), fallback);
+        /** Picocli would break a line inside a name such as min.insync.replicas, so it gets lines that already fit. */
+        private String wrap(String[] paragraphs, int columns) {
+            String text = adaptAdvice.apply(
+                    String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
+            return String.join(
+                    "\n",
+                    text.lines()
+                            .map(line -> TerminalWidth.wrap(line, columns, 0))
+                            .toList());
         }
 
-        private static String label(CommandLine.Model.OptionSpec option) {
-            String names = String.join(", ", option.names());
-            if (option.arity().max() == 0) {
-                return names;
-            }
-            return option.arity().min() == 0
-                    ? names + "[=" + option.paramLabel() + "]"
-                    : names + " " + option.paramLabel();
-        }
-
-        /** The description starts on the next line if the label is too long. */
-        private String row(String label, String[] description) {
-            String start = "  " + label;
-            String text = wrap(DESCRIPTION_COLUMN, description);
-            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
-            return fits ? start + text.substring(start.length()) : start + "\n" + text;
-        }
-
-        private String wrap(int indent, String... paragraphs) {
-            StringBuilder text = new StringBuilder();
-            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                String line = (" ".repeat(indent) + paragraph).stripTrailing();
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
-                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
-                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
-                text.append('\n');
-            }
-            return text.toString();
-        }
-
-        /** The texts in picocli's annotations are format strings. */
-        String expand(String text) {
-            return Invocation.adaptCommands(text.replace("%n", "\n").replace("%%", "%"));
+        private static String lines(String text) {
+            return (text + "\n").replace("\n", System.lineSeparator());
         }
     }
 
@@ -5040,24 +5147,6 @@ public class PerfTest implements Callable<Integer> {
     }
 
     /**
-     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
-     * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
-     */
-    public static final class QuorumRequests {
-        /** Asks through any broker, with the admin client's own timeout. */
-        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
-            return describe(admin, null);
-        }
-
-        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
-                throws ExecutionException, InterruptedException {
-            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
-                    .quorumInfo()
-                    .get();
-        }
-    }
-
-    /**
      * A standard stream that stops waiting for its reader soon after Ctrl-C or SIGTERM, so that the command can still
      * finish its ledger and revert its faults. Nothing wakes a thread that is blocked in System.out, but closing a
      * channel does.
@@ -5175,7 +5264,7 @@ public class PerfTest implements Callable<Integer> {
                     .setExecutionStrategy(this::execute)
                     .setParameterExceptionHandler(this::explainUsage)
                     .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-            new HelpLayout().install(commandLine);
+            new HelpLayout(Invocation::adaptCommands).install(commandLine);
 
             // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
             CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);
@@ -5726,161 +5815,6 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
-    public static final class StallDiagnosis {
-        /** A notice about the stall is waiting, so the search gets less time than other steps. */
-        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
-
-        private static final int LOOKUP_MS = 3_000;
-        private static final int PROBE_TIMEOUT_MS = 1_000;
-        private static final int QUORUM_TIMEOUT_MS = 1_500;
-        private static final int MAX_NAMES = 8;
-
-        private final Clients clients;
-        private final List<String> topics;
-        private final List<Node> brokers = new ArrayList<>();
-        private final List<PartitionReplicas> partitions = new ArrayList<>();
-        private int probeTimeoutMs = PROBE_TIMEOUT_MS;
-        private boolean isMinIsrDenied;
-        private boolean isTopicMissing;
-        private boolean isQuorumSilent;
-
-        private StallDiagnosis(Clients clients, List<String> topics) {
-            this.clients = clients;
-            this.topics = topics;
-        }
-
-        /** This can take several seconds, so a thread that sends must not call it. The clients are the producer's. */
-        public static String explain(Clients clients, List<String> topics, Optional<String> clientFinding) {
-            StallDiagnosis diagnosis = new StallDiagnosis(clients, topics);
-            try {
-                diagnosis.readMetadata();
-                return diagnosis.describeCause(diagnosis.checkBrokers(), clientFinding);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return "The search for the cause was interrupted.";
-            }
-        }
-
-        private void readMetadata() throws InterruptedException {
-            try (ConnectedAdmin client = ConnectedAdmin.open(clients.withTimeout(CONNECT_TIMEOUT))) {
-                int timeoutMs = client.contact().extend(LOOKUP_MS);
-                probeTimeoutMs = client.contact().extend(PROBE_TIMEOUT_MS);
-                Admin admin = client.admin();
-                brokers.addAll(ClusterNodes.brokers(admin, timeoutMs));
-                for (TopicDescription topic :
-                        admin.describeTopics(topics).allTopicNames().get().values()) {
-                    topic.partitions()
-                            .forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
-                }
-
-                MinIsrs minIsrs = MinIsrs.query(admin, topics, timeoutMs);
-                isMinIsrDenied = minIsrs.hasFailure(AuthorizationException.class);
-                MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
-                partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-                isQuorumSilent = isQuorumSilent(client);
-            } catch (ExecutionException | RuntimeException e) {
-                // The bootstrap addresses can still be probed.
-                isTopicMissing = e.getCause() instanceof UnknownTopicOrPartitionException;
-            }
-        }
-
-        /**
-         * A request that is denied or unsupported says nothing about the quorum. A leader without a majority still
-         * responds for some seconds. That only delays one hint, so the voters' fetch times aren't judged here.
-         */
-        private static boolean isQuorumSilent(ConnectedAdmin client) throws InterruptedException {
-            try {
-                return QuorumRequests.describe(client.admin(), client.contact().extend(QUORUM_TIMEOUT_MS))
-                                .leaderId()
-                        < 0;
-            } catch (ExecutionException e) {
-                return e.getCause() instanceof RetriableException;
-            }
-        }
-
-        /** A broker without a replica of the topics can't be the cause, so it is left out if the replicas are known. */
-        private Map<Node, PortState> checkBrokers() {
-            List<Node> nodes = new ArrayList<>(brokers);
-            if (partitions.isEmpty()) {
-                nodes.addAll(0, Endpoint.parse(clients.addresses()));
-            } else {
-                nodes.removeIf(node -> partitions.stream()
-                        .noneMatch(partition -> partition.replicas().contains(node.id())));
-            }
-
-            return NodeClient.checkAll(clients, nodes, probeTimeoutMs);
-        }
-
-        private static List<String> addressesWith(Map<Node, PortState> ports, Predicate<PortState> condition) {
-            return ports.keySet().stream()
-                    .filter(node -> condition.test(ports.get(node)))
-                    .map(Endpoint::address)
-                    .distinct()
-                    .toList();
-        }
-
-        /** A silent broker may only be out of this client's reach, so the states come from the metadata alone. */
-        private String describeCause(Map<Node, PortState> ports, Optional<String> clientFinding) {
-            List<AffectedPartition> affected = AffectedPartition.worstFirst(partitions, Set.of(), true);
-            List<String> sentences = new ArrayList<>();
-            describeState(affected, PartitionState.NO_LEADER).ifPresent(sentences::add);
-            if (Acks.nameOf(clients.properties().getProperty("acks", "all")).equals("all")) {
-                describeState(affected, PartitionState.UNDER_MIN_ISR).ifPresent(sentences::add);
-                if (affected.stream().anyMatch(StallDiagnosis::mayBeUnderMinIsr)) {
-                    sentences.add("Replicas are missing, and the min ISR is unknown."
-                            + (isMinIsrDenied ? " Reading it needs DESCRIBE_CONFIGS." : ""));
-                }
-            }
-
-            List<String> silent = addressesWith(ports, PortState::hasFailed);
-            if (!silent.isEmpty()) {
-                sentences.add("There is no response from " + Phrases.firstOf(silent, MAX_NAMES) + ".");
-            }
-            List<String> rejecting = addressesWith(ports, PortState.REJECTS::equals);
-            if (!rejecting.isEmpty()) {
-                sentences.add("The credentials or the TLS handshake are rejected at "
-                        + Phrases.firstOf(rejecting, MAX_NAMES) + ".");
-            }
-            clientFinding.ifPresent(sentences::add);
-            if (isTopicMissing) {
-                sentences.add(
-                        (topics.size() == 1 ? "Topic " + topics.get(0) : "One of the topics") + " no longer exists.");
-            }
-            if (isQuorumSilent) {
-                sentences.add("No active controller responded, so an election is running or the quorum may be lost.");
-            }
-            if (sentences.isEmpty()) {
-                String outcome = partitions.isEmpty() ? "The partitions couldn't be described." : "No cause was found.";
-                sentences.add(outcome + " Run './jbang health' to check the cluster.");
-            }
-            return String.join(" ", sentences);
-        }
-
-        private static boolean mayBeUnderMinIsr(AffectedPartition partition) {
-            return !partition.state().blocksWrites()
-                    && partition.replicas().minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR;
-        }
-
-        private static Optional<String> describeState(List<AffectedPartition> affected, PartitionState state) {
-            List<AffectedPartition> found = affected.stream()
-                    .filter(partition -> partition.state() == state)
-                    .toList();
-            if (found.isEmpty()) {
-                return Optional.empty();
-            }
-
-            Set<Integer> missing = new TreeSet<>();
-            found.forEach(partition -> missing.addAll(partition.missing()));
-            String names =
-                    Phrases.firstOf(found.stream().map(AffectedPartition::name).toList(), MAX_NAMES);
-            String condition = state == PartitionState.NO_LEADER ? "offline" : "under min ISR, which blocks acks=all";
-            String nodes = (missing.size() == 1 ? "node " : "nodes ") + Phrases.firstOf(missing, MAX_NAMES);
-            return Optional.of(names + (found.size() == 1 ? " is " : " are ") + condition + "."
-                    + (missing.isEmpty() ? "" : " The ISR lacks " + nodes + "."));
-        }
-    }
-
     /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
         public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
@@ -6066,6 +6000,10 @@ public class PerfTest implements Callable<Integer> {
          * row is returned unchanged for the caller to truncate.
          */
         public static String wrap(String line, int width) {
+            return wrap(line, width, HANGING_INDENT_COLUMNS);
+        }
+
+        static String wrap(String line, int width, int hangingColumns) {
             if (length(line) <= width) {
                 return line;
             }
@@ -6079,11 +6017,11 @@ public class PerfTest implements Callable<Integer> {
             }
 
             int textStart = line.length() - line.stripLeading().length();
-            return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+            return wrapFrom(line, textStart, textStart + hangingColumns, width);
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        static String wrapFrom(String line, int start, int indentColumns, int width) {
+        private static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -6122,27 +6060,31 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Decodes a user's file, whichever encoding the editor has chosen. */
+    /** Turns bytes into text for the six scripts, which would gain nothing from a library for so little. */
     public static final class TextDecoder {
         /** A decoder substitutes this character for invalid bytes. */
         private static final String REPLACEMENT_CHARACTER = "\ufffd";
 
-        public static final String BYTE_ORDER_MARK = "\ufeff";
-
         /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
         private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        private static final String UNSUPPORTED = "the file's encoding isn't supported. Save the file as UTF-8";
 
         private static final int MAX_FILE_BYTES = 4 << 20;
 
         /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
         public static byte[] readSmallFile(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
-                byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
-                if (bytes.length > MAX_FILE_BYTES) {
-                    throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
-                }
-                return bytes;
+                return readSmall(in);
             }
+        }
+
+        public static byte[] readSmall(InputStream in) throws IOException {
+            byte[] bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                throw new IOException("the file is larger than 4 MB. Check that you specified the right file");
+            }
+            return bytes;
         }
 
         /** Parses client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark. */
@@ -6155,14 +6097,18 @@ public class PerfTest implements Callable<Integer> {
             // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
             boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);
             if (isGarbled || text.contains("\0")) {
-                throw new IOException("the file's encoding isn't supported. Save the file as UTF-8");
+                throw new IOException(UNSUPPORTED);
             }
             return properties;
         }
 
+        public static String decode(byte[] bytes) throws IOException {
+            return decodeUnicode(bytes).orElseThrow(() -> new IOException(UNSUPPORTED));
+        }
+
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */
         public static Optional<String> decodeUnicode(byte[] bytes) {
-            String utf8 = new String(bytes, UTF_8).replaceFirst("^" + BYTE_ORDER_MARK, "");
+            String utf8 = new String(bytes, UTF_8).replaceAll("(?m)^\ufeff", "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
         }

@@ -43,8 +43,8 @@ spec:
               # The JVM options are those of perf in jbang-catalog.json, which keep the heap small.
               java -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC \
                 -XX:-UseShenandoahGC -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
-                -XX:G1ExpandByPercentOfAvailable=0 -XX:InitialRAMPercentage=0 -XX:NewSize=192m -XX:SurvivorRatio=2 \
-                -Xlog:gc+ergo=off -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
+                -XX:G1ExpandByPercentOfAvailable=0 -XX:SurvivorRatio=2 -XX:InitialRAMPercentage=0.2 -XX:NewSize=192m \
+                -Xlog:disable -XX:+DisplayVMOutputToStderr -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
                 --start-at "$start" --hdr-log /tmp/perf.hlog 2>&1 &
               wait $! && cat /tmp/perf.hlog
           resources:

@@ -10,7 +10,6 @@
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/KafkaSecrets.java
-//SOURCES ../lib/core/cli/LibraryHelp.java
 //SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Numbers.java

@@ -209,6 +209,7 @@
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java

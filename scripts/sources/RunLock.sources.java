@@ -2,5 +2,6 @@
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/os/RunLock.java

@@ -27,6 +27,7 @@
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/os/RecordedProcess.java

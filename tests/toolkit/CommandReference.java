@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import toolkit.ContractTest.Alias;
 
 /** Generates docs/reference/commands.md from jbang-catalog.json and from the real help of each command. */
@@ -33,10 +34,6 @@ final class CommandReference {
         """;
 
     private static final Pattern COMMON_OPTIONS = Pattern.compile("\nCommon options:\n(?: .*\n)+");
-
-    /** The standalone scripts list the common options last, in picocli's layout. */
-    private static final Pattern STANDALONE_COMMON_OPTIONS =
-            Pattern.compile("(?s)(\nConnection:\n)?  -b, --bootstrap-server=.*?(?=\nTerms|\\z)");
 
     /** This command connects to a cluster, so its help contains all common options. */
     private static final String COMMON_OPTIONS_SOURCE = "health";
@@ -91,15 +88,16 @@ final class CommandReference {
 
     /** Keeps the section if it contains a line that the shared section lacks, so that the page omits no option. */
     private static String withoutCommonOptions(String help, String commonOptions) {
-        Matcher standalone = STANDALONE_COMMON_OPTIONS.matcher(help);
-        if (standalone.find()) {
-            return standalone.replaceFirst("");
-        }
-
         String section = commonOptionsIn(help);
-        boolean isShared =
-                commonOptions.lines().toList().containsAll(section.lines().toList());
+        boolean isShared = rows(commonOptions).containsAll(rows(section));
         return isShared ? help.replace(section, "") : help;
+    }
+
+    /** Picocli chooses the columns for each command, so the rows are compared without their spaces. */
+    private static List<String> rows(String section) {
+        return Stream.of(section.split("\n(?= {2,6}-)"))
+                .map(row -> row.replaceAll("\\s", ""))
+                .toList();
     }
 
     private static String commonOptionsIn(String help) {

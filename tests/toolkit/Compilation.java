@@ -54,8 +54,7 @@ final class Compilation {
     }
 
     /**
-     * Returns the jars on the tests' class path and those for scripts/crashtest/codecs and the formatter, without the
-     * jar of the
+     * Returns the jars on the tests' class path and those for the codecs and the formatter, without the jar of the
      * scripts and tests.
      */
     static String libraries() throws Exception {

@@ -43,7 +43,12 @@ public class DocumentsTest {
     /** Skips symbolic links, which only keep old paths working, and the dependencies and builds of the examples. */
     private static List<String> files() throws IOException {
         List<String> names = new ArrayList<>(List.of(
-                "README.md", "scripts/README.md", "scripts/lib/README.md", "tests/README.md", "bench/README.md"));
+                "README.md",
+                "scripts/README.md",
+                "scripts/lib/README.md",
+                "scripts/crashtest/README.md",
+                "tests/README.md",
+                "bench/README.md"));
         for (String directory : List.of("docs", "examples")) {
             try (Stream<Path> files = Files.walk(REPO.resolve(directory))) {
                 files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))

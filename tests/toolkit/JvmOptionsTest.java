@@ -87,7 +87,7 @@ class JvmOptionsTest {
         String printFlags = "-XX:ActiveProcessorCount=1 -XX:+PrintFlagsFinal";
 
         for (Path jvm : jvmsByVersion().values()) {
-            String ours = printVersion(jvm, options, printFlags).out();
+            String ours = printVersion(jvm, options, printFlags).err();
             String defaults = printVersion(jvm, List.of(), printFlags).out();
 
             assertEquals("4", flag(ours, "TieredStopAtLevel"), jvm.toString());
@@ -142,6 +142,23 @@ class JvmOptionsTest {
         }
     }
 
+    /** Without large pages in the system, the first option gives a warning. The second one prints a line anywhere. */
+    @Test
+    void noCommandHasAMessageOfTheJvmOnStdout() throws Exception {
+        String talkative = "-XX:+UseLargePages -XX:+PrintCommandLineFlags -Xlog:gc";
+        Set<List<String>> sets = new HashSet<>();
+        for (ContractTest.Alias alias : ContractTest.scripts()) {
+            sets.add(options(alias.name()).stream().map(Object::toString).toList());
+        }
+
+        for (Path jvm : jvmsByVersion().values()) {
+            assertNotEquals("", printVersion(jvm, List.of(), talkative).out());
+            for (List<String> options : sets) {
+                assertEquals("", printVersion(jvm, options, talkative).out(), jvm + " " + options);
+            }
+        }
+    }
+
     /**
      * By default, the initial heap is 1/64 of the machine's memory. The collector lets garbage fill it, so a
      * long run would need more memory on a larger machine. A short benchmark doesn't show this.
@@ -154,7 +171,7 @@ class JvmOptionsTest {
 
         ContractTest.Ended ended = printVersion(jvm, options, "-XX:MaxRAM=32g -XX:+PrintFlagsFinal");
 
-        Matcher initialHeap = Pattern.compile(" InitialHeapSize += ([0-9]+)").matcher(ended.out());
+        Matcher initialHeap = Pattern.compile(" InitialHeapSize += ([0-9]+)").matcher(ended.err());
         assertTrue(initialHeap.find(), ended.err());
         long mebibytes = Long.parseLong(initialHeap.group(1)) / (1024 * 1024);
         assertTrue(mebibytes <= limitMebibytes, alias + " starts with a heap of " + mebibytes + " MiB");
@@ -168,10 +185,15 @@ class JvmOptionsTest {
         ProcessBuilder java = new ProcessBuilder(command);
         java.environment().put("JAVA_TOOL_OPTIONS", usersOption);
 
-        Process process = java.start();
-        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new ContractTest.Ended(process.waitFor(), out, err);
+        // The flags don't fit into a pipe, so they would block the JVM while stdout is being read.
+        Path err = Files.createTempFile("jvm", ".err");
+        try {
+            Process process = java.redirectError(err.toFile()).start();
+            String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new ContractTest.Ended(process.waitFor(), out, Files.readString(err));
+        } finally {
+            Files.delete(err);
+        }
     }
 
     /** As the launcher does at a step's first run. Java 17 crashes when a class refers to a method twice in one way. */

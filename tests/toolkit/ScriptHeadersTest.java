@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import scripts.lib.core.cli.Jvm;
 import support.Repository;
 
 /** JBang merges the headers of all included sources, and applies them with any JDK on any system. */
@@ -41,12 +43,12 @@ class ScriptHeadersTest {
     }
 
     @Test
-    void theScriptsNeedOnlyAnOptionThatEveryJvmHas() throws Exception {
+    void theScriptsNeedOnlyOptionsWithWhichEveryJvmStarts() throws Exception {
         assertEquals(
-                List.of("//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED"),
-                directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts").stream()
-                        .distinct()
-                        .toList());
+                Set.of(
+                        "//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED",
+                        "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS)),
+                Set.copyOf(directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts")));
     }
 
     @Test
@@ -56,6 +58,11 @@ class ScriptHeadersTest {
         ((Map<?, ?>) catalog.get("aliases")).forEach((name, alias) -> {
             if (((Map<?, ?>) alias).get("runtime-options") instanceof List<?> options) {
                 assertEquals("-XX:+IgnoreUnrecognizedVMOptions", options.get(0), name.toString());
+
+                // OpenJ9 understands these options, and then rejects the heap's sizes or logs every collection.
+                String harmful = "-X(ms|mn|log:(gc|all)).*|-XX:InitialRAMPercentage=0";
+                assertFalse(
+                        options.stream().anyMatch(option -> option.toString().matches(harmful)), name.toString());
             }
         });
     }

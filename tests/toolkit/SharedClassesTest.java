@@ -1,14 +1,17 @@
 package toolkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
 
 /** Lists the classes that are copied into each standalone script, so that adding one is a visible decision. */
@@ -31,7 +34,7 @@ class SharedClassesTest {
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
             + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl OwnFiles"
-            + " RecordedProcess",
+            + " ProcessStat RecordedProcess",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",
@@ -42,10 +45,23 @@ class SharedClassesTest {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));
         Set<String> copied = new TreeSet<>();
         NESTED_TYPE
-                .matcher(source.substring(source.indexOf("// ---- Kafka's rules")))
+                .matcher(source.split("// ---- (Requests to the nodes|Kafka's rules)", 2)[1])
                 .results()
                 .forEach(type -> copied.add(type.group(1)));
 
         assertEquals(new TreeSet<>(List.of((IN_EVERY_SCRIPT + " " + further).split(" "))), copied);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateTopic", "PerfTest", "FindController", "KillNode", "WatchIsr", "ResilientProducer"})
+    void theCallThatTheHeaderNamesIsMadeAboveTheSharedCode(String script) throws Exception {
+        String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));
+        Matcher header =
+                Pattern.compile("essential call is[\\s*]+\\{@code ([\\w.]+\\()").matcher(source);
+        assertTrue(header.find(), "The header names no essential call.");
+
+        String ownCode = source.substring(source.indexOf("\n@Command"), source.indexOf("// ---- Shared code"));
+        String withoutComments = ownCode.replaceAll("(?m)^ *(/?\\*|//).*", "");
+        assertTrue(withoutComments.contains(header.group(1)), header.group(1));
     }
 }

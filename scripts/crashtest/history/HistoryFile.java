@@ -19,7 +19,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.OwnFiles;
-import scripts.lib.core.util.TextDecoder;
 
 /** Appends entries to a history. This class is thread-safe. */
 public final class HistoryFile implements Consumer<Entry>, Closeable {
@@ -153,15 +152,14 @@ public final class HistoryFile implements Consumer<Entry>, Closeable {
     /** Ignores a last line that is cut off, because a killed run leaves one. */
     private static void replay(Path file, long length, EntryCodec codec, Consumer<Entry> visitor) {
         long lineNumber = 0;
-        try (BufferedReader lines = TextFile.newReader(TextFile.limitLines(file, Files.newInputStream(file)))) {
+        try (BufferedReader lines = TextFile.newReader(file.toFile())) {
             long position = 0;
             String line = lines.readLine();
             while (line != null && position < length) {
                 lineNumber++;
                 position += line.getBytes(UTF_8).length + 1;
                 String next = lines.readLine();
-                String entry = lineNumber == 1 ? line.replaceFirst("^" + TextDecoder.BYTE_ORDER_MARK, "") : line;
-                decode(entry, next == null, codec).ifPresent(visitor);
+                decode(line, next == null, codec).ifPresent(visitor);
                 line = next;
             }
         } catch (IOException e) {

@@ -99,7 +99,7 @@ public final class ArgumentFiles {
 
     /** Refuses what picocli would silently change, and removes the backslash that continues a line in a shell. */
     private static String prepare(String text, String place) {
-        String line = text.replaceFirst("^\ufeff", "").replaceFirst("(^|\\s)\\\\\\s*$", "");
+        String line = text.replaceFirst("(^|\\s)\\\\\\s*$", "");
         Matcher token = TOKEN.matcher(line);
         boolean wasQuoted = false;
         for (int previousEnd = -1; token.find(); previousEnd = token.end()) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
 
 /** Finds the settings that an application declares, and the environment variable that overrides each of them. */
 final class AppConfiguration {
@@ -146,7 +147,7 @@ final class AppConfiguration {
     }
 
     private void read(String name, String place, InputStream in) throws IOException {
-        String text = new String(in.readNBytes(MAX_FILE_BYTES), UTF_8);
+        String text = new String(TextFile.decode(in).readNBytes(MAX_FILE_BYTES), UTF_8);
         usesMicronaut |= text.contains("io.micronaut");
 
         Matcher usualName = FILE_NAME.matcher(name);

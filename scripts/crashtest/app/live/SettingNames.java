@@ -31,11 +31,10 @@ final class SettingNames {
      */
     static Set<String> in(String fileName, String text) throws IOException {
         SettingNames found = new SettingNames();
-        String withoutMark = text.replaceFirst("^\uFEFF", "");
         if (fileName.endsWith(".properties")) {
-            found.readProperties(withoutMark);
+            found.readProperties(text);
         } else if (fileName.matches(".*\\.ya?ml")) {
-            found.readYaml(withoutMark);
+            found.readYaml(text);
         }
         return found.names;
     }

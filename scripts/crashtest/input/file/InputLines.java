@@ -78,9 +78,7 @@ final class InputLines implements AutoCloseable {
             throw records.tooLarge(number);
         }
 
-        // Concatenated files have a byte order mark in the middle.
-        boolean hasMark = startsLine && text.startsWith("\ufeff");
-        String line = TextFile.requireUtf8(records.file, hasMark ? text.substring(1) : text);
+        String line = TextFile.requireUtf8(records.file, text);
         return isWholeLine && (line.isBlank() || toolMessage.reset(line).matches()) ? "" : line;
     }
 

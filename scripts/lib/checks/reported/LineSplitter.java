@@ -1,10 +1,11 @@
 package scripts.lib.checks.reported;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.Charset;
 import java.util.Arrays;
+import scripts.lib.core.cli.TextFile;
 
 /** Splits the bytes of one file or stream into lines as they arrive. A line ends with LF, CRLF or CR. */
 final class LineSplitter {
@@ -17,7 +18,6 @@ final class LineSplitter {
 
     private static final int INITIAL_LINE_BYTES = 256;
     private static final int UTF_16_UNIT_BYTES = 2;
-    private static final int BYTE_ORDER_MARK = 0xfeff;
 
     private final Listener listener;
     private final Runnable onOverlongLine;
@@ -40,20 +40,12 @@ final class LineSplitter {
         this.onOverlongLine = onOverlongLine;
     }
 
-    /** Detects the encoding from the first bytes of a file. Call this if the input starts in the middle of the file. */
-    void detectEncoding(byte[] head) {
+    /** Takes the encoding from the first bytes of a file. Call this if the input starts in the middle of the file. */
+    void takeEncodingFrom(byte[] head) {
         if (head.length >= UTF_16_UNIT_BYTES) {
-            detectEncoding(Byte.toUnsignedInt(head[0]), Byte.toUnsignedInt(head[1]));
-        }
-    }
-
-    /** Without a byte order mark, the zero byte of the first character reveals the byte order. */
-    private void detectEncoding(int first, int second) {
-        isEncodingKnown = true;
-        if (unit(first, second) == BYTE_ORDER_MARK || (first == 0 && second != 0)) {
-            utf16 = UTF_16BE;
-        } else if (unit(second, first) == BYTE_ORDER_MARK || (first != 0 && second == 0)) {
-            utf16 = UTF_16LE;
+            Charset charset = TextFile.charsetOf(head);
+            utf16 = charset.equals(UTF_8) ? null : charset;
+            isEncodingKnown = true;
         }
     }
 
@@ -77,7 +69,7 @@ final class LineSplitter {
 
     private void acceptPair(int first, int second) {
         if (!isEncodingKnown) {
-            detectEncoding(first, second);
+            takeEncodingFrom(new byte[] {(byte) first, (byte) second});
         }
 
         if (utf16 == null) {
@@ -142,7 +134,7 @@ final class LineSplitter {
         } else {
             String text =
                     utf16 == null ? LenientText.decode(line, 0, lineBytes) : new String(line, 0, lineBytes, utf16);
-            listener.line(text, isTerminated);
+            listener.line(TextFile.withoutMarks(text), isTerminated);
         }
 
         lineBytes = 0;

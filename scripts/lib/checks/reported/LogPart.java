@@ -36,7 +36,7 @@ final class LogPart {
         int length = (int) Math.min(position, FINGERPRINT_BYTES);
         head = read(file, 0, length);
         tail = read(file, position - length, length);
-        lines.detectEncoding(head);
+        lines.takeEncodingFrom(head);
     }
 
     /** Reads up to the file's current end. Returns false if the file was truncated and no longer contains this part. */

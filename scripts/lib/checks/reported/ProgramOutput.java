@@ -32,9 +32,9 @@ public final class ProgramOutput {
     private static final long BACK_TO_BACK_READ_NANOS = 5_000_000;
     private static final int BUFFER_BYTES = 128 * 1024;
 
-    /** Matches colors and other control sequences, hyperlinks, character set switches and byte order marks. */
+    /** Matches colors and other control sequences, hyperlinks and character set switches. */
     private static final Pattern INVISIBLE_TEXT =
-            Pattern.compile("\\e\\[[0-?]*[ -/]*[@-~]|\\e\\][^\\a\\e]*(?:\\a|\\e\\\\)|\\e[()][0-9A-Z]|\\ufeff");
+            Pattern.compile("\\e\\[[0-?]*[ -/]*[@-~]|\\e\\][^\\a\\e]*(?:\\a|\\e\\\\)|\\e[()][0-9A-Z]");
 
     /** Matches UTF-16 or UTF-32 that was decoded as another encoding. */
     private static final Pattern WIDE_TEXT = Pattern.compile("(?:[ -~]\\x00{1,3}){8}");
@@ -139,14 +139,15 @@ public final class ProgramOutput {
 
     private synchronized void processLine(String line, boolean isTerminated) {
         if (line.indexOf(0) >= 0 && WIDE_TEXT.matcher(line).find()) {
-            markPartlyRead(name + " mixes encodings or uses UTF-32 (convert it to UTF-8)");
+            markPartlyRead(name
+                    + " mixes encodings, or uses UTF-32 or UTF-16 without a byte order mark (convert it to UTF-8)");
         }
         if (ARCHIVE_SIGNATURE.matcher(line).lookingAt()) {
             markPartlyRead(name + " is compressed in a format other than gzip (decompress it first)");
         }
 
         String text = LenientText.simplify(line);
-        if (text.indexOf('\u001b') >= 0 || text.indexOf('\ufeff') >= 0) {
+        if (text.indexOf('\u001b') >= 0) {
             text = INVISIBLE_TEXT.matcher(text).replaceAll("");
         }
         long printedAtMs = source == Source.LIVE ? System.currentTimeMillis() : ReportedRecords.UNKNOWN_TIME;

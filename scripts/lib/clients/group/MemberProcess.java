@@ -53,6 +53,7 @@ public final class MemberProcess implements RunningMember {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms64m"));
         command.addAll(jvmOptions(securityProtocol));
+        command.addAll(Jvm.CLEAN_STDOUT_OPTIONS);
         command.addAll(Jvm.sharedArchiveOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);

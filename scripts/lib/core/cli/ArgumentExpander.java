@@ -3,7 +3,6 @@ package scripts.lib.core.cli;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
-import java.nio.charset.Charset;
 import java.nio.file.*;
 import java.util.*;
 import scripts.lib.core.connection.Failures;
@@ -45,9 +44,8 @@ public class ArgumentExpander {
 
     protected List<String> read(String argument) {
         try {
-            byte[] bytes = TextDecoder.readSmallFile(Path.of(argument.substring(1)));
-            String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, Charset.defaultCharset()));
-            return InputParser.splitArguments(text);
+            return InputParser.splitArguments(
+                    TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
         } catch (IOException e) {
             throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
         }

@@ -94,7 +94,7 @@ public class Cli extends ExitCodes {
             Runner runner = new Runner(script, this, options);
             runner.limitCleanupTo(() -> patience);
             Numbers.registerConverters(runner.commandLine);
-            new LibraryHelp().install(runner.commandLine);
+            new HelpLayout(Invocation::adapt).install(runner.commandLine);
             adaptAdvice = message -> Invocation.adaptFiles(runner.adaptAdviceWithRuntime(message));
 
             CommandLine.Model.CommandSpec command = runner.commandLine.getCommandSpec();

@@ -53,9 +53,16 @@ public final class InputParser {
     /** Replaces "-" with the words on stdin. */
     public static List<String> expandStdin(Collection<String> arguments) {
         return arguments.stream()
-                .flatMap(word -> word.equals("-") ? new Scanner(System.in, UTF_8).tokens() : Stream.of(word))
-                .map(word -> word.replace(TextDecoder.BYTE_ORDER_MARK, ""))
+                .flatMap(word -> word.equals("-") ? new Scanner(readStdin()).tokens() : Stream.of(word))
                 .toList();
+    }
+
+    private static String readStdin() {
+        try {
+            return TextDecoder.decode(TextDecoder.readSmall(System.in));
+        } catch (IOException e) {
+            throw new Exit(USAGE, "Cannot read stdin: " + e.getMessage() + ".");
+        }
     }
 
     /** Splits the text of an argument file by picocli's rules for quotes and comments. */

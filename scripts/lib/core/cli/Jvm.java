@@ -2,11 +2,17 @@ package scripts.lib.core.cli;
 
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** Provides command-line options for child JVMs. */
+/** Provides options for child JVMs. The catalog's options are generated from these too. */
 public final class Jvm {
-    private static final String ONLY_C1 = "-XX:TieredStopAtLevel=1";
+    public static final String IGNORE_UNKNOWN_OPTIONS = "-XX:+IgnoreUnrecognizedVMOptions";
+    public static final String ONLY_C1 = "-XX:TieredStopAtLevel=1";
+
+    /**
+     * HotSpot prints its log and its other messages to stdout, where they would damage a result. The log is turned off
+     * instead of being redirected, because OpenJ9 takes "-Xlog:all" as a request to log every garbage collection.
+     */
+    public static final List<String> CLEAN_STDOUT_OPTIONS = List.of("-Xlog:disable", "-XX:+DisplayVMOutputToStderr");
 
     /**
      * These options suit JVMs that are short-lived or numerous. They explicitly disable the other garbage collectors,
@@ -14,7 +20,7 @@ public final class Jvm {
      * the options starts without it.
      */
     public static final List<String> LIGHTWEIGHT_OPTIONS = List.of(
-            "-XX:+IgnoreUnrecognizedVMOptions",
+            IGNORE_UNKNOWN_OPTIONS,
             ONLY_C1,
             "-XX:-UseG1GC",
             "-XX:-UseParallelGC",
@@ -36,8 +42,6 @@ public final class Jvm {
     public static List<String> sharedArchiveOptions() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
-                // The -Xlog options make the child silently ignore a missing or incompatible archive.
-                .flatMap(option -> Stream.of(option, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"))
                 .toList();
     }
 }

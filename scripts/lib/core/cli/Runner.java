@@ -42,7 +42,7 @@ public final class Runner {
                 .setExecutionStrategy(this::execute)
                 .setParameterExceptionHandler(this::explainUsage)
                 .setExecutionExceptionHandler((e, line, parsed) -> explain(e));
-        new HelpLayout().install(commandLine);
+        new HelpLayout(Invocation::adaptCommands).install(commandLine);
 
         // Picocli's warning about an unbalanced quote repeats the argument, and bypasses the masking.
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF);

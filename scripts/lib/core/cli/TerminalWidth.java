@@ -48,6 +48,10 @@ public final class TerminalWidth {
      * row is returned unchanged for the caller to truncate.
      */
     public static String wrap(String line, int width) {
+        return wrap(line, width, HANGING_INDENT_COLUMNS);
+    }
+
+    static String wrap(String line, int width, int hangingColumns) {
         if (length(line) <= width) {
             return line;
         }
@@ -59,11 +63,11 @@ public final class TerminalWidth {
         }
 
         int textStart = line.length() - line.stripLeading().length();
-        return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+        return wrapFrom(line, textStart, textStart + hangingColumns, width);
     }
 
     /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-    static String wrapFrom(String line, int start, int indentColumns, int width) {
+    private static String wrapFrom(String line, int start, int indentColumns, int width) {
         String text = line.substring(start);
         String continuation = text.startsWith("$ ") ? " \\" : "";
 

@@ -1,9 +1,7 @@
+//DEPS commons-io:commons-io:2.22.0
+
 package scripts.lib.core.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -16,27 +14,30 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.CharacterFilterReader;
+import org.apache.commons.io.input.ReaderInputStream;
 
 /**
- * Reads text input as UTF-8. This class decompresses gzip, converts UTF-16, and removes a byte order mark. It also lets
- * callers open a pipe more than once.
+ * Turns the library's input into UTF-8 text, by its byte order mark. This class also decompresses gzip, and lets
+ * callers
+ * open a pipe more than once.
  */
 public final class TextFile {
-    // A stream's first bytes are decoded as Latin-1, so each character in these signatures represents one byte.
-    private static final int SIGNATURE_BYTES = 3;
-    private static final String UTF_8_BOM = "\u00ef\u00bb\u00bf";
-    private static final String UTF_16LE_BOM = "\u00ff\u00fe";
-    private static final String UTF_16BE_BOM = "\u00fe\u00ff";
-    private static final String GZIP_MAGIC = "\u001f\u008b";
+    private static final ByteOrderMark[] MARKS = {ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE};
+    private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
 
     private static final char REPLACEMENT_CHARACTER = '\ufffd';
     private static final int GZIP_BUFFER_BYTES = 1 << 16;
@@ -45,14 +46,11 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /** Opens a file or a pipe, and returns its content as UTF-8. */
+    /**
+     * Opens a file or a pipe, and returns its content as UTF-8. A line of more than 16 MB causes a {@link Cli.Exit}.
+     */
     public static InputStream open(File file) throws IOException {
-        return limitLines(file, openWithoutLimit(file));
-    }
-
-    /** Returns the same bytes, but throws {@link Cli.Exit} instead of returning a line of more than 16 MB. */
-    public static InputStream limitLines(Object file, InputStream content) {
-        return new LineLimitStream(Cli.printable(file), content);
+        return new LineLimitStream(Cli.printable(file), openWithoutLimit(file));
     }
 
     /** Like {@link #open}, for a caller that never keeps a whole line. */
@@ -69,8 +67,35 @@ public final class TextFile {
         return newReader(open(file));
     }
 
+    /** Skips a byte order mark at the start of any line, because concatenated files have one in the middle. */
     public static BufferedReader newReader(InputStream utf8) {
-        return new BufferedReader(new InputStreamReader(utf8, UTF_8));
+        IntPredicate isMark = new IntPredicate() {
+            private int previous = '\n';
+
+            @Override
+            public boolean test(int character) {
+                boolean startsLine = previous == '\n' || previous == '\r';
+                previous = character;
+                return startsLine && character == ByteOrderMark.UTF_BOM;
+            }
+        };
+        return new BufferedReader(new CharacterFilterReader(new InputStreamReader(utf8, UTF_8), isMark));
+    }
+
+    /** Returns the encoding of a file that starts with these bytes, for a caller that can't read it as a stream. */
+    public static Charset charsetOf(byte[] head) {
+        return Stream.of(MARKS)
+                .filter(mark -> mark.matches(IntStream.range(0, head.length)
+                        .map(i -> Byte.toUnsignedInt(head[i]))
+                        .toArray()))
+                .map(mark -> Charset.forName(mark.getCharsetName()))
+                .findFirst()
+                .orElse(UTF_8);
+    }
+
+    /** Removes the byte order marks from text that wasn't read through this class. */
+    public static String withoutMarks(String text) {
+        return text.replace(String.valueOf(ByteOrderMark.UTF_BOM), "");
     }
 
     /**
@@ -81,9 +106,13 @@ public final class TextFile {
      */
     public static String requireUtf8(Object file, String text) {
         if (text.indexOf(REPLACEMENT_CHARACTER) >= 0 || text.indexOf('\0') >= 0) {
-            throw new Cli.Exit(Cli.USAGE, Cli.printable(file) + " isn't valid UTF-8. Save the file as UTF-8.");
+            throw notUtf8(file);
         }
         return text;
+    }
+
+    public static Cli.Exit notUtf8(Object file) {
+        return new Cli.Exit(Cli.USAGE, Cli.printable(file) + " isn't valid UTF-8. Save the file as UTF-8.");
     }
 
     /** Explains why a file can't be read, without repeating the file's name. */
@@ -105,34 +134,21 @@ public final class TextFile {
     }
 
     private static InputStream toUtf8(InputStream source) throws IOException {
-        PushbackInputStream in = new PushbackInputStream(source, SIGNATURE_BYTES);
-        byte[] firstBytes = new byte[SIGNATURE_BYTES];
-        int count = in.readNBytes(firstBytes, 0, SIGNATURE_BYTES);
-        String signature = new String(firstBytes, 0, count, ISO_8859_1);
-        if (signature.equals(UTF_8_BOM)) {
-            return in;
-        }
+        PushbackInputStream bytes = new PushbackInputStream(source, GZIP_MAGIC.length);
+        byte[] head = bytes.readNBytes(GZIP_MAGIC.length);
+        bytes.unread(head);
 
-        in.unread(firstBytes, 0, count);
-        if (signature.startsWith(GZIP_MAGIC)) {
-            return toUtf8(gunzip(in));
+        BOMInputStream text = BOMInputStream.builder()
+                .setInputStream(Arrays.equals(head, GZIP_MAGIC) ? gunzip(bytes) : bytes)
+                .setByteOrderMarks(MARKS)
+                .get();
+        if (!text.hasBOM() || text.hasBOM(ByteOrderMark.UTF_8)) {
+            return text;
         }
-
-        Charset utf16 = detectUtf16(signature);
-        return utf16 == null ? in : new Utf8EncodingStream(new InputStreamReader(in, utf16));
-    }
-
-    /** Returns the variant of UTF-16 that the first bytes indicate, or null if the text isn't UTF-16. */
-    private static Charset detectUtf16(String signature) {
-        if (signature.startsWith(UTF_16LE_BOM) || signature.startsWith(UTF_16BE_BOM)) {
-            return UTF_16;
-        }
-
-        // Without a byte order mark, the zero byte of the first character reveals the byte order.
-        if (signature.matches("(?s)[^\0]\0.*")) {
-            return UTF_16LE;
-        }
-        return signature.matches("(?s)\0[^\0].*") ? UTF_16BE : null;
+        return ReaderInputStream.builder()
+                .setReader(new InputStreamReader(text, text.getBOMCharsetName()))
+                .setCharset(UTF_8)
+                .get();
     }
 
     private static InputStream gunzip(InputStream compressed) throws IOException {
@@ -192,52 +208,6 @@ public final class TextFile {
                 copy.write(buffer, offset, count);
             }
             return count;
-        }
-    }
-
-    /** Encodes the characters from a reader as UTF-8. */
-    private static final class Utf8EncodingStream extends InputStream {
-        private static final int BUFFER_CHARS = 1 << 13;
-
-        private final InputStreamReader reader;
-        private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS);
-        private ByteBuffer bytes = ByteBuffer.allocate(0);
-
-        Utf8EncodingStream(InputStreamReader reader) {
-            this.reader = reader;
-        }
-
-        @Override
-        public int read() throws IOException {
-            return fillIfEmpty() ? Byte.toUnsignedInt(bytes.get()) : -1;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            if (!fillIfEmpty()) {
-                return -1;
-            }
-
-            int count = Math.min(length, bytes.remaining());
-            bytes.get(buffer, offset, count);
-            return count;
-        }
-
-        @Override
-        public void close() throws IOException {
-            reader.close();
-        }
-
-        /** Encodes more characters if no bytes are buffered. Returns false at the end of the input. */
-        private boolean fillIfEmpty() throws IOException {
-            while (!bytes.hasRemaining()) {
-                if (reader.read(chars.clear()) < 0) {
-                    return false;
-                }
-                // The reader's decoder never splits a surrogate pair, so each chunk can be encoded separately.
-                bytes = UTF_8.encode(chars.flip());
-            }
-            return true;
         }
     }
 }

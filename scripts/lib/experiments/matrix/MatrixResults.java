@@ -2,7 +2,7 @@ package scripts.lib.experiments.matrix;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.MalformedInputException;
 import java.nio.file.*;
 import java.time.*;
 import java.time.format.DateTimeFormatter;
@@ -166,15 +166,13 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
         return damaged;
     }
 
-    /** A replacement character alone doesn't prove a wrong encoding, because a run may quote a program's output. */
+    /** New runs are appended in UTF-8, so the file must not have been saved in another encoding. */
     private String readText() throws IOException {
-        byte[] bytes = Files.readAllBytes(lines);
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        boolean isUtf16 = text.contains("{\0\"");
-        if (isUtf16 || !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
-            TextFile.requireUtf8(lines, text);
+        try {
+            return TextFile.withoutMarks(Files.readString(lines));
+        } catch (MalformedInputException e) {
+            throw TextFile.notUtf8(lines);
         }
-        return text.replaceAll("(?m)^\ufeff", "");
     }
 
     /** Returns the runs that the table shows. */

@@ -32,10 +32,9 @@ import scripts.lib.core.util.ExitCodes.Exit;
 /**
  * Creates topics, and waits until a producer can use them.
  *
- * <p>The essential call is {@code admin.createTopics(List.of(new NewTopic(name, partitions, replicas))).all().get()}.
- * It returns as soon as the topic is in the controller's log, but the brokers learn of the topic later. This script
- * also waits until every partition has a full ISR and a leader that responds, so that a producer that starts next
- * doesn't get an UnknownTopicOrPartitionException.
+ * <p>The essential call is {@code admin.createTopics(topics, options)}. It completes as soon as the topics are in the
+ * controller's log, but the brokers learn of them later. This script also waits until every partition has a full ISR
+ * and a leader that responds, so that a producer that starts next doesn't get an UnknownTopicOrPartitionException.
  */
 @Command(
         name = "create-topic",

@@ -13,12 +13,14 @@ import scripts.lib.core.cli.ConnectionOptions;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.observer.ClusterObserver;
 
 /**
  * Finds the active controller of a KRaft cluster.
  *
- * <p>The essential request is DescribeQuorum, which an admin client sends with {@code describeMetadataQuorum()}. Many
- * tools show {@code describeCluster().controller()} instead, but since KIP-590, that is a random live broker.
+ * <p>The essential call is {@code client.send(QuorumRequests.request(), timeoutMs)}, in {@link ClusterObserver}. It
+ * sends DescribeQuorum to a node of the script's choice, so that a paused broker can't delay the result. Many tools
+ * show {@code describeCluster().controller()} instead, but since KIP-590, that is a random live broker.
  */
 @Command(
         name = "find-controller",

@@ -1,9 +1,11 @@
 //DEPS com.github.docker-java:docker-java-core:3.7.1
 //DEPS com.github.docker-java:docker-java-transport-zerodep:3.7.1
+// The version of Bouncy Castle that docker-java asks for has a security advisory.
+//DEPS org.bouncycastle:bcpkix-jdk18on:1.87
 // Without the annotations that docker-java was compiled with, javac prints warnings.
 //DEPS org.immutables:value-annotations:2.10.1
 // This file explains why a fat JAR needs it.
-//RESOURCES META-INF/=../../../all/BC2048KE.DSA
+//RESOURCES META-INF/=../../../all/BCRSA204.RSA
 
 package scripts.lib.steps.killnode;
 

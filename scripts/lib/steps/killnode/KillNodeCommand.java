@@ -26,8 +26,9 @@ import scripts.lib.core.util.ExitCodes.Exit;
  * Injects a fault into Kafka nodes. With {@code --restore}, or as start-node, it reverts the fault.
  *
  * <p>A {@link NodeRuntime} reaches the nodes as containers, as local processes, or through the user's own commands.
- * For a container, the essential call is {@code docker.killContainerCmd(id).exec()}. Before that, the {@link Predictor}
- * asks Kafka whether the quorum and the partitions would survive.
+ * For a container, the essential call is {@code engine.killContainerCmd(id)}, and for a process, it is
+ * {@code process.signal("KILL")}. Before that, the {@link Predictor} asks Kafka whether the quorum and the partitions
+ * would survive.
  */
 @Command(
         name = "kill-node",

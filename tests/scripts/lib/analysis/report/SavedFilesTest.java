@@ -38,7 +38,7 @@ class SavedFilesTest {
     @ParameterizedTest
     @CsvSource({
         "UTF-8,    '', events.jsonl,    perf.hlog",
-        "UTF-16LE, '', events.jsonl,    perf.hlog",
+        "x-UTF-16LE-BOM, '', events.jsonl,    perf.hlog",
         "UTF-16,   '', events.jsonl,    perf.HLOG",
         "UTF-8,    '', events.txt,      ycsb.hdr",
         "UTF-8,    gz, events.jsonl.gz, perf.hlog.gz",
@@ -79,7 +79,7 @@ class SavedFilesTest {
 
     /** The test follows the file in the same way as {@code report --serve}. */
     @ParameterizedTest
-    @CsvSource({"UTF-8, ''", "UTF-8, gz", "UTF-16LE, ''"})
+    @CsvSource({"UTF-8, ''", "UTF-8, gz", "x-UTF-16LE-BOM, ''"})
     void readsAppendedEventsOnce(Charset charset, String compression) throws Exception {
         Path file = saveCopy("events.jsonl", charset, compression, "events");
         byte[] originalBytes = Files.readAllBytes(file);

@@ -61,7 +61,7 @@ class LogFilesTest {
         "UTF-8, true, CRLF",
         "UTF-8, false, CR",
         "UTF-16LE, true, CRLF",
-        "UTF-16LE, false, LF",
+        "UTF-16LE, true, LF",
         "UTF-16BE, true, CR",
         "windows-1252, false, CRLF"
     })
@@ -111,6 +111,13 @@ class LogFilesTest {
         read(Files.writeString(log(), "stored a\n"));
 
         assertResult(Result.INCOMPLETE, "the check didn't read app.log.1", "a");
+    }
+
+    @Test
+    void isIncompleteIfUtf16HasNoByteOrderMark() throws Exception {
+        read(Files.writeString(log(), "stored a\nstored lost\n", UTF_16LE));
+
+        assertResult(Result.INCOMPLETE, "UTF-16 without a byte order mark", "a");
     }
 
     @Test
@@ -196,7 +203,7 @@ class LogFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\ufeffa\n", "\u001b[1ma\n", "\\u001b[1ma\n", "\0\0\0a\n", "\0a\0\n", "a"})
+    @ValueSource(strings = {"\ufeffa\n", "\u001b[1ma\n", "\\u001b[1ma\n", "\0\0\0a\n", "a"})
     void findsAnIdAtTheVeryStartOfALog(String text) {
         ReportedRecords wholeLines = new ReportedRecords("--stored", Pattern.compile("(.+)"));
         ProgramOutput.readRecorded("app.log", new ByteArrayInputStream(text.getBytes(UTF_8)), wholeLines);

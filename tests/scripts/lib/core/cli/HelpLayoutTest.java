@@ -27,10 +27,8 @@ import support.TestCluster;
 class HelpLayoutTest {
     @Command(
             name = "demo",
-            header = {
-                "./jbang demo a.txt",
-                "./jbang demo a.txt --topic a_topic_with_a_long_name --note 'first -second third fourth'"
-            },
+            abbreviateSynopsis = true,
+            header = {"./jbang demo a.txt", "./jbang demo a.txt --topic orders"},
             description = "Reads 100%% of a file.",
             footer = "The end.")
     static class Demo {
@@ -85,38 +83,35 @@ class HelpLayoutTest {
     @Test
     void laysOutExamplesAndGroupsOfOptions() {
         CommandLine line = new CommandLine(new Demo());
-        new HelpLayout().install(line);
+        new HelpLayout(Invocation::adapt).install(line);
 
         assertEquals("""
             Examples:
               ./jbang demo a.txt
-              ./jbang demo a.txt --topic a_topic_with_a_long_name \\
-                  --note 'first -second third fourth'
+              ./jbang demo a.txt --topic orders
 
             Reads 100% of a file.
 
-            Usage: demo --topic TOPIC [OPTION...] FILE
-
-            Arguments:
-              FILE                    The file.
+            Usage: demo [OPTIONS] FILE
+                  FILE            The file.
 
             Options:
-              --topic TOPIC           Default: orders.
+                  --topic=TOPIC   Default: orders.
 
             Output:
-              --note TEXT             The description wraps before a word such as
-                                      under-replicated.
-                                      short  A table row wraps too, and it stays in its own
-                                             column.
-              --quiet                 Print less.
-              --an-option-with-a-long-name
-                                      Continues the group.
+                  --note=TEXT     The description wraps before a word such as
+                                  under-replicated.
+                                  short  A table row wraps too, and it stays in its
+                                         own column.
+                  --quiet         Print less.
+                  --an-option-with-a-long-name
+                                  Continues the group.
 
             Nodes:
-              --node ID               The node.
+                  --node=ID       The node.
 
             Common options:
-              -h, --help              Show the help.
+              -h, --help          Show the help.
 
             The end.
             """, line.getUsageMessage());
@@ -158,9 +153,9 @@ class HelpLayoutTest {
 
     @Test
     void theListsOfKillNodeAreAligned() {
-        String help = TestCluster.run(KillNode::run, "--help").out().replace("\n" + " ".repeat(26), "\n");
+        String help = TestCluster.run(KillNode::run, "--help").out().replace("\n" + " ".repeat(27), "\n");
 
         assertTrue(help.contains("\ncontroller  the active controller\nrandom      a random"), help);
-        assertTrue(help.contains("\nstop        Shut the node down cleanly, and wait until\n            it has"), help);
+        assertTrue(help.contains("\nstop        Shut the node down cleanly, and wait\n            until it has"), help);
     }
 }

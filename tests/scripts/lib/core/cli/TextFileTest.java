@@ -42,8 +42,6 @@ class TextFileTest {
                 Arguments.of("UTF-16LE", "\ufeff", false),
                 Arguments.of("UTF-16BE", "\ufeff", false),
                 Arguments.of("UTF-8", "", true),
-                Arguments.of("UTF-16LE", "", false),
-                Arguments.of("UTF-16BE", "", false),
                 Arguments.of("UTF-16LE", "\ufeff", true));
     }
 
@@ -58,6 +56,15 @@ class TextFileTest {
 
         try (InputStream in = TextFile.open(file.toFile())) {
             assertEquals(TEXT, new String(in.readAllBytes(), UTF_8));
+        }
+    }
+
+    @Test
+    void aReaderSkipsTheMarksOfConcatenatedFilesButNotOneInsideALine() throws Exception {
+        Path file = Files.writeString(directory.resolve("text"), "\ufeffa\r\n\ufeffb\ufeff\n");
+
+        try (BufferedReader in = TextFile.newReader(file.toFile())) {
+            assertEquals(List.of("a", "b\ufeff"), in.lines().toList());
         }
     }
 

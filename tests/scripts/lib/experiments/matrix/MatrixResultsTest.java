@@ -106,7 +106,7 @@ class MatrixResultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM"})
     void refusesAnotherEncoding(String encoding) throws Exception {
         ProgramDirectory results = programs(PROGRAM_LINE, encoding);
 

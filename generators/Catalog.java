@@ -1,0 +1,82 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Jvm;
+
+/**
+ * Declares the commands' sets of JVM options, and writes them into {@code jbang-catalog.json}. JBang can't share a list
+ * between aliases, so an alias names its set in the field "jvm", and its "runtime-options" are generated from that.
+ *
+ * <p>OpenJ9 ignores the -XX options that it lacks, but it checks -Xms and -Xmn against the heap's other sizes. HotSpot
+ * doesn't start if -Xms exceeds the user's -Xmx. The sets therefore use neither.
+ */
+final class Catalog {
+    static final Path FILE = Path.of("jbang-catalog.json");
+
+    private static final Pattern CHOICE =
+            Pattern.compile("( *)\"jvm\": \"([^\"]*)\"(?:,\\s*\"runtime-options\": \\[[^]]*])?");
+
+    /** A collector lets garbage fill the initial heap, which by default grows with the machine. OpenJ9 rejects 0. */
+    private static final List<String> SMALL_INITIAL_HEAP = List.of("-XX:InitialRAMPercentage=0.2");
+
+    /** G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. */
+    private static final List<String> G1 = List.of(
+            Jvm.IGNORE_UNKNOWN_OPTIONS,
+            "-XX:-UseSerialGC",
+            "-XX:-UseParallelGC",
+            "-XX:-UseZGC",
+            "-XX:-UseShenandoahGC",
+            "-XX:+UseG1GC",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:G1ExpandByPercentOfAvailable=0",
+            "-XX:SurvivorRatio=2");
+
+    private static final Map<String, List<String>> SETS = Map.of(
+            "plain", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS),
+            "quick-start", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS, Jvm.ONLY_C1),
+            "watch", join(Jvm.LIGHTWEIGHT_OPTIONS, List.of("-XX:NewSize=16m", "-XX:MaxNewSize=16m")),
+            "load", join(G1, SMALL_INITIAL_HEAP, List.of("-XX:NewSize=192m")),
+            "lab", join(G1, SMALL_INITIAL_HEAP, List.of("-XX:NewSize=96m")),
+            "crash-test",
+                    join(
+                            Jvm.LIGHTWEIGHT_OPTIONS,
+                            SMALL_INITIAL_HEAP,
+                            List.of("-XX:NewSize=96m", "-XX:MaxNewSize=96m", "-XX:MinHeapDeltaBytes=48m"),
+                            List.of("-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20")));
+
+    private Catalog() {}
+
+    /** Returns the text of the catalog with up-to-date options. */
+    static String generate() throws IOException {
+        Matcher choice = CHOICE.matcher(Files.readString(FILE));
+        StringBuilder catalog = new StringBuilder();
+        while (choice.find()) {
+            List<String> options = SETS.get(choice.group(2));
+            if (options == null) {
+                throw new BadSourceException(FILE + " names the set of JVM options '" + choice.group(2)
+                        + "', which generators/Catalog.java doesn't declare.");
+            }
+
+            String list = join(options, Jvm.CLEAN_STDOUT_OPTIONS).stream()
+                    .collect(Collectors.joining("\", \"", "[\"", "\"]"));
+            choice.appendReplacement(catalog, "$1\"jvm\": \"$2\",\n$1\"runtime-options\": " + list);
+        }
+        return choice.appendTail(catalog).toString();
+    }
+
+    @SafeVarargs
+    private static List<String> join(List<String>... parts) {
+        Stream.Builder<String> options = Stream.builder();
+        for (List<String> part : parts) {
+            part.forEach(options);
+        }
+        return options.build().toList();
+    }
+}

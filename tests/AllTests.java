@@ -52,7 +52,7 @@ class AllTests {
         report.println("Running " + methods.size() + " test methods. '--help' lists the options.");
         Timer progress = printProgressRegularly(report);
 
-        new TestScheduler(options, List.of(args), report).run(System.getenv("CI") != null);
+        new TestScheduler(options, List.of(args), report).run();
 
         progress.cancel();
         report.requireOutcomes(methods);

@@ -3,17 +3,13 @@ package support;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Order;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.TestSource;
 import org.junit.platform.engine.support.descriptor.ClassSource;
-import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -76,9 +72,7 @@ public final class TestExecution implements TestExecutionListener {
             case ABORTED -> report(test, Status.SKIPPED, countTests(test), problem == null ? "" : problem.getMessage());
             case FAILED -> {
                 TestCluster.endChildren(startNanos.get(test.getUniqueId()));
-                TestOutcome failure = toOutcome(test, Status.FAILED, 1, stackTrace(problem));
-                outcomes.accept(
-                        problem != null && WrongVerdicts.mayExplain(problem) ? failure.withoutRetry() : failure);
+                report(test, Status.FAILED, 1, stackTrace(problem));
             }
         }
     }
@@ -111,21 +105,10 @@ public final class TestExecution implements TestExecutionListener {
     }
 
     private void report(TestIdentifier test, Status status, int tests, String details) {
-        outcomes.accept(toOutcome(test, status, tests, details));
-    }
-
-    private TestOutcome toOutcome(TestIdentifier test, Status status, int tests, String details) {
         long now = System.nanoTime();
         double seconds = (now - startNanos.getOrDefault(test.getUniqueId(), now)) / 1e9;
-        return new TestOutcome(
-                test.getUniqueId(),
-                name(test),
-                level(test),
-                status,
-                tests,
-                seconds,
-                retryScope(test),
-                String.valueOf(details));
+        outcomes.accept(new TestOutcome(
+                test.getUniqueId(), name(test), level(test), status, tests, seconds, String.valueOf(details)));
     }
 
     /** Joins the names from the class down, as in {@code AliasTest.runs(Row).health}. */
@@ -145,16 +128,5 @@ public final class TestExecution implements TestExecutionListener {
 
     private static boolean isClass(TestIdentifier test) {
         return test.getSource().orElse(null) instanceof ClassSource;
-    }
-
-    /** Tests with a fixed order may depend on each other, so their whole class is retried. */
-    private static String retryScope(TestIdentifier test) {
-        TestSource source = test.getSource().orElse(null);
-        if (source instanceof MethodSource method) {
-            boolean isOrdered = Arrays.stream(method.getJavaClass().getDeclaredMethods())
-                    .anyMatch(sibling -> sibling.isAnnotationPresent(Order.class));
-            return method.getClassName() + (isOrdered ? "" : "#" + method.getMethodName());
-        }
-        return source instanceof ClassSource type ? type.getClassName() : "";
     }
 }

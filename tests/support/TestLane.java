@@ -118,7 +118,7 @@ public class TestLane {
         }
 
         String name = "the lane '" + displayName(lane) + "'";
-        outcomes.accept(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, "", problem));
+        outcomes.accept(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, problem));
     }
 
     private static TestLane start(String lane, List<String> args) throws IOException, InterruptedException {

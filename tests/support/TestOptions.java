@@ -13,7 +13,6 @@ import java.util.Map;
  * @param names parts of class or package names; if there are none, all classes are selected
  * @param lane the tag expression of the lane that this JVM runs, or null in the JVM that starts the lanes
  * @param classes the classes that this JVM takes its tests from, or null in the JVM that starts the lanes
- * @param only the classes and {@code Class#method}s that a retry is limited to
  */
 public record TestOptions(
         TestTier tier,
@@ -22,11 +21,9 @@ public record TestOptions(
         List<String> excludedTags,
         List<String> names,
         String lane,
-        ClassQueue classes,
-        List<String> only) {
+        ClassQueue classes) {
     static final String LANE = "--lane=";
     static final String CLASSES = "--classes=";
-    static final String ONLY = "--only=";
     private static final String WITHOUT = "--without=";
 
     private static final Map<String, TestTier> TIERS = Map.of(
@@ -52,7 +49,6 @@ public record TestOptions(
         ClassQueue classes = null;
         List<String> excludedTags = new ArrayList<>();
         List<String> names = new ArrayList<>();
-        List<String> only = new ArrayList<>();
 
         for (String arg : args) {
             if (TIERS.containsKey(arg)) {
@@ -71,8 +67,6 @@ public record TestOptions(
                 lane = arg.substring(LANE.length());
             } else if (arg.startsWith(CLASSES)) {
                 classes = new ClassQueue(Path.of(arg.substring(CLASSES.length())));
-            } else if (arg.startsWith(ONLY)) {
-                only.add(arg.substring(ONLY.length()));
             } else if (arg.startsWith("-")) {
                 throw new IllegalArgumentException("Unknown option: '" + arg + "'");
             } else {
@@ -83,7 +77,7 @@ public record TestOptions(
         if (tier == null) {
             tier = names.isEmpty() ? TestTier.DEFAULT : TestTier.ALL;
         }
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, classes, only);
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, classes);
     }
 
     private static String knownTag(String tag) {
@@ -94,7 +88,7 @@ public record TestOptions(
     }
 
     /** Returns these options for the tests of one lane. */
-    public TestOptions inLane(String laneTags, List<String> onlyThese) {
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, classes, onlyThese);
+    public TestOptions inLane(String laneTags) {
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, classes);
     }
 }

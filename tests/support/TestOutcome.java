@@ -10,20 +10,12 @@ import java.util.Optional;
  * The outcome of a test, or of a class or parameterized method as a whole. A lane prints each outcome as one line,
  * which the JVM that started the lane parses.
  *
- * @param id JUnit's unique ID, which is the same when the test is retried
+ * @param id JUnit's unique ID
  * @param tests the number of tests that this outcome stands for; 0 for a container whose tests have their own outcomes
- * @param retryScope the class or {@code Class#method} to run again if this test fails, or empty for no retry
  * @param details the stack trace of a failure, or the reason for a skip
  */
 public record TestOutcome(
-        String id,
-        String name,
-        Level level,
-        Status status,
-        int tests,
-        double seconds,
-        String retryScope,
-        String details) {
+        String id, String name, Level level, Status status, int tests, double seconds, String details) {
     private static final String PREFIX = "= outcome ";
 
     public enum Level {
@@ -40,36 +32,24 @@ public record TestOutcome(
 
     /** The tests of one class can run in several lanes, and the class has a separate outcome in each. */
     TestOutcome inLane(String lane) {
-        return new TestOutcome(lane + "/" + id, name, level, status, tests, seconds, retryScope, details);
+        return new TestOutcome(lane + "/" + id, name, level, status, tests, seconds, details);
     }
 
     String idWithoutLane() {
         return id.substring(id.indexOf('/') + 1);
     }
 
-    /** Turns a skip into a failure. It isn't retried, because the missing tool would still be missing. */
     public TestOutcome withSkipAsFailure() {
         if (status != Status.SKIPPED) {
             return this;
         }
         String reason = "--no-skips doesn't allow this test to be skipped: " + details;
-        return new TestOutcome(id, name, level, Status.FAILED, tests, seconds, "", reason);
-    }
-
-    TestOutcome withoutRetry() {
-        return new TestOutcome(id, name, level, status, tests, seconds, "", details);
-    }
-
-    /** Returns true for a failure that no other attempt can make up for. */
-    boolean isFinalFailure() {
-        return status == Status.FAILED && retryScope.isEmpty();
+        return new TestOutcome(id, name, level, Status.FAILED, tests, seconds, reason);
     }
 
     public String toLine() {
         try {
-            return PREFIX
-                    + JSON.std.asString(
-                            List.of(id, name, level.name(), status.name(), tests, seconds, retryScope, details));
+            return PREFIX + JSON.std.asString(List.of(id, name, level.name(), status.name(), tests, seconds, details));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -90,7 +70,6 @@ public record TestOutcome(
                 Status.valueOf((String) fields.get(3)),
                 (Integer) fields.get(4),
                 ((Number) fields.get(5)).doubleValue(),
-                (String) fields.get(6),
-                (String) fields.get(7)));
+                (String) fields.get(6)));
     }
 }

@@ -26,7 +26,6 @@ public final class TestReport {
 
     private final Map<String, TestOutcome> outcomesById = new LinkedHashMap<>();
     private final Map<String, Double> secondsByClass = new TreeMap<>();
-    private final Set<String> flaky = new TreeSet<>();
 
     public TestReport(PrintStream out, boolean verbose, int totalMethods) {
         this.out = out;
@@ -34,7 +33,6 @@ public final class TestReport {
         this.totalMethods = totalMethods;
     }
 
-    /** Records the outcome of a first attempt. */
     public synchronized void add(TestOutcome outcome) {
         if (outcome.level() == Level.CLASS) {
             secondsByClass.merge(outcome.name(), outcome.seconds(), Double::sum);
@@ -64,29 +62,7 @@ public final class TestReport {
             String name = "the selection of tests";
             String problem = missing.size() + " methods didn't run, such as "
                     + missing.iterator().next();
-            add(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, "", problem));
-        }
-    }
-
-    /** Records the outcome of a retry. A test is flaky if it passed once and failed once. A skip changes nothing. */
-    public synchronized void addRetry(TestOutcome retry) {
-        TestOutcome first = outcomesById.putIfAbsent(retry.id(), retry);
-        print(retry);
-
-        // A test also runs again if the failure of another one repeats their whole class.
-        if (first != null && first.isFinalFailure()) {
-            return;
-        }
-
-        if (retry.isFinalFailure()) {
-            outcomesById.put(retry.id(), retry);
-        } else if (first != null && first.status() == Status.FAILED && retry.status() == Status.PASSED) {
-            outcomesById.put(retry.id(), retry);
-            flaky.add(retry.name());
-        } else if (first != null && first.status() == Status.PASSED && retry.status() == Status.FAILED) {
-            flaky.add(retry.name());
-        } else if (retry.status() == Status.FAILED) {
-            outcomesById.put(retry.id(), retry);
+            add(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, problem));
         }
     }
 
@@ -141,7 +117,6 @@ public final class TestReport {
                 .forEach(
                         slow -> out.println(String.format(Locale.ROOT, "%7.1f s  %s", slow.getValue(), slow.getKey())));
 
-        flaky.forEach(name -> out.println("FLAKY  " + name + " failed once and passed once."));
         withStatus(Status.FAILED).forEach(outcome -> out.println("FAILED " + outcome.name()));
         out.printf(
                 Locale.ROOT,

@@ -11,12 +11,11 @@ import java.io.PrintStream;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import support.TestOutcome.Level;
 import support.TestOutcome.Status;
 
-/** Tests how the outcomes of lanes and retries become the output and the exit code of {@code ./jbang test}. */
+/** Tests how the outcomes of lanes become the output and the exit code of {@code ./jbang test}. */
 class TestReportTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final TestReport report = new TestReport(new PrintStream(output, true, UTF_8), false, 3);
@@ -68,7 +67,7 @@ class TestReportTest {
     void namesTheTenSlowestClassesEvenWithoutTheVerboseOption() {
         for (int seconds = 1; seconds <= 11; seconds++) {
             String name = "Class" + seconds;
-            report.add(new TestOutcome(name, name, Level.CLASS, Status.PASSED, 0, seconds, name, ""));
+            report.add(new TestOutcome(name, name, Level.CLASS, Status.PASSED, 0, seconds, ""));
         }
 
         List<String> lines = summary();
@@ -86,17 +85,6 @@ class TestReportTest {
     }
 
     @Test
-    void aWrongVerdictInEitherAttemptFailsTheRun() {
-        report.add(outcome("a", Status.FAILED).withoutRetry());
-        report.add(outcome("b", Status.PASSED));
-
-        report.addRetry(outcome("a", Status.PASSED));
-        report.addRetry(outcome("b", Status.FAILED).withoutRetry());
-
-        assertTrue(summary().containsAll(List.of("FAILED a", "FAILED b")), output.toString(UTF_8));
-    }
-
-    @Test
     void aLaneThatEndsEarlyFailsTheRun() {
         readLane(outcome("a", Status.PASSED).toLine());
 
@@ -105,50 +93,13 @@ class TestReportTest {
     }
 
     @Test
-    void aTestThatPassesOnRetryIsReportedAsFlaky() {
-        report.add(outcome("a", Status.FAILED));
-        report.addRetry(outcome("a", Status.PASSED));
-
-        List<String> lines = summary();
-        assertEquals(
-                List.of("FLAKY  a failed once and passed once.", "1 passed, 0 failed, 0 skipped"),
-                lines.subList(lines.size() - 2, lines.size()));
-        assertTrue(report.isSuccess());
-    }
-
-    @Test
-    void aRetryThatFailsOrIsSkippedLeavesTheFailure() {
-        report.add(outcome("passes", Status.PASSED));
-        report.add(outcome("a", Status.FAILED));
-        report.add(outcome("b", Status.FAILED));
-
-        report.addRetry(outcome("passes", Status.PASSED));
-        report.addRetry(outcome("a", Status.FAILED));
-        report.addRetry(outcome("b", Status.SKIPPED));
-
-        assertTrue(summary().contains("1 passed, 2 failed, 0 skipped"), output.toString(UTF_8));
-        assertFalse(report.isSuccess());
-    }
-
-    @Test
     void aClassThatFailedInOneLaneStaysFailedWhenAnotherLanePassesIt() {
-        String failed = new TestOutcome("id", "ATest", Level.CLASS, Status.FAILED, 1, 0, "ATest", "setup").toLine();
-        String passed = new TestOutcome("id", "ATest", Level.CLASS, Status.PASSED, 0, 0, "ATest", "").toLine();
+        String failed = new TestOutcome("id", "ATest", Level.CLASS, Status.FAILED, 1, 0, "setup").toLine();
+        String passed = new TestOutcome("id", "ATest", Level.CLASS, Status.PASSED, 0, 0, "").toLine();
         report.add(outcome("a", Status.PASSED));
 
-        readLane("records", report::add, failed, TestLane.FINISHED);
-        readLane("lab", report::add, passed, TestLane.FINISHED);
-        readLane("lab", report::addRetry, passed, TestLane.FINISHED);
-
-        assertFalse(report.isSuccess());
-    }
-
-    @Test
-    void aSkippedTestThatFailsOnRetryFailsTheRun() {
-        report.add(outcome("a", Status.PASSED));
-        report.add(outcome("b", Status.SKIPPED));
-
-        report.addRetry(outcome("b", Status.FAILED));
+        readNamedLane("records", failed, TestLane.FINISHED);
+        readNamedLane("lab", passed, TestLane.FINISHED);
 
         assertFalse(report.isSuccess());
     }
@@ -159,16 +110,16 @@ class TestReportTest {
     }
 
     private static TestOutcome outcome(String name, Status status) {
-        return new TestOutcome(name, name, Level.METHOD, status, 1, 1.5, "ATest#" + name, "why\nnot");
+        return new TestOutcome(name, name, Level.METHOD, status, 1, 1.5, "why\nnot");
     }
 
     private void readLane(String... lines) {
-        readLane("lab", report::add, lines);
+        readNamedLane("lab", lines);
     }
 
-    private void readLane(String lane, Consumer<TestOutcome> outcomes, String... lines) {
+    private void readNamedLane(String lane, String... lines) {
         BufferedReader reader = new BufferedReader(new StringReader(String.join("\n", lines)));
-        TestLane.read(lane, reader, outcomes, report::printDetail);
+        TestLane.read(lane, reader, report::add, report::printDetail);
     }
 
     private List<String> summary() {

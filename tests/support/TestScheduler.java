@@ -3,23 +3,18 @@ package support;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import support.TestOutcome.Status;
 import support.TestTier.Tags;
 
-/** Runs the {@link TestLane}s side by side, and retries failed cluster tests. */
+/** Runs the {@link TestLane}s side by side. */
 public final class TestScheduler {
     /** These tiers have at most one cluster, and the other lanes only compute. */
     private static final Set<TestTier> SHORT_TIERS = Set.of(TestTier.FAST, TestTier.DEFAULT);
@@ -29,9 +24,6 @@ public final class TestScheduler {
      * every test takes longer and therefore uses more CPU time, and nodes miss their heartbeats.
      */
     private static final int MAX_PARALLEL_CLUSTERS = 4;
-
-    /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
-    private static final int MAX_RETRIED_SCOPES = 6;
 
     /** The JVM of this lane computes for minutes, so it uses the optimizing compiler. */
     static final String SIMULATION_LANE = Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
@@ -60,7 +52,6 @@ public final class TestScheduler {
     private final TestOptions options;
     private final List<String> args;
     private final TestReport report;
-    private final Map<String, Set<String>> retryScopesByLane = new ConcurrentHashMap<>();
 
     /** @param args the command line that the options were parsed from */
     public TestScheduler(TestOptions options, List<String> args, TestReport report) {
@@ -69,7 +60,7 @@ public final class TestScheduler {
         this.report = report;
     }
 
-    public void run(boolean retriesClusterTests) throws Exception {
+    public void run() throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(TestLane::endAll));
         if (options.names().isEmpty() && !SHORT_TIERS.contains(options.tier())) {
             // For fewer tests, creating the archive takes longer than it saves.
@@ -83,12 +74,6 @@ public final class TestScheduler {
         runSideBySide();
         // Every socket operation passes through Wine's server, so a cluster under Wine needs the whole machine.
         runLane(Tags.WINDOWS);
-
-        int failedScopes =
-                retryScopesByLane.values().stream().mapToInt(Set::size).sum();
-        if (retriesClusterTests && failedScopes <= MAX_RETRIED_SCOPES) {
-            retryOneByOne();
-        }
     }
 
     private void runSideBySide() throws Exception {
@@ -97,7 +82,7 @@ public final class TestScheduler {
         LANES.stream()
                 .filter(lane -> !lane.equals(SHARED_LANE) && !lane.equals(Tags.WINDOWS))
                 .forEach(lane -> (TestLane.needsCluster(lane) ? withCluster : others).add(lane));
-        ClassQueue shared = findClasses(SHARED_LANE, List.of());
+        ClassQueue shared = findClasses(SHARED_LANE);
 
         // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
         int cores = Math.min(Runtime.getRuntime().availableProcessors(), MAX_PARALLEL_CLUSTERS);
@@ -149,47 +134,26 @@ public final class TestScheduler {
 
     private Void runWithoutCluster(Queue<String> lanes, ClassQueue shared) throws Exception {
         runLanes(lanes);
-        runLane(SHARED_LANE, shared, args, firstAttempt(SHARED_LANE));
+        runLane(SHARED_LANE, shared);
         return null;
     }
 
-    private Consumer<TestOutcome> firstAttempt(String lane) {
-        return outcome -> {
-            report.add(outcome);
-            if (outcome.status() == Status.FAILED
-                    && TestLane.needsCluster(lane)
-                    && !outcome.retryScope().isEmpty()) {
-                retryScopesByLane.computeIfAbsent(lane, key -> new TreeSet<>()).add(outcome.retryScope());
-            }
-        };
-    }
-
-    private void retryOneByOne() throws Exception {
-        for (Map.Entry<String, Set<String>> lane : retryScopesByLane.entrySet()) {
-            report.println("Retrying " + String.join(", ", lane.getValue()) + ".");
-            Stream<String> only = lane.getValue().stream().map(scope -> TestOptions.ONLY + scope);
-            ClassQueue classes = findClasses(lane.getKey(), List.copyOf(lane.getValue()));
-            runLane(lane.getKey(), classes, Stream.concat(args.stream(), only).toList(), report::addRetry);
-        }
-    }
-
-    private ClassQueue findClasses(String lane, List<String> only) throws IOException {
-        return ClassQueue.of(TestSelection.findClasses(options.inLane(lane, only)));
+    private ClassQueue findClasses(String lane) throws IOException {
+        return ClassQueue.of(TestSelection.findClasses(options.inLane(lane)));
     }
 
     private void runLane(String lane) throws Exception {
-        runLane(lane, findClasses(lane, List.of()), args, firstAttempt(lane));
+        runLane(lane, findClasses(lane));
     }
 
-    private void runLane(String lane, ClassQueue classes, List<String> laneArgs, Consumer<TestOutcome> outcomes)
-            throws Exception {
+    private void runLane(String lane, ClassQueue classes) throws Exception {
         if (classes.isEmpty()) {
             return;
         }
 
         long startNanos = System.nanoTime();
         Stream<String> queue = Stream.of(TestOptions.CLASSES + classes.directory());
-        TestLane.run(lane, Stream.concat(laneArgs.stream(), queue).toList(), outcomes, report::printDetail);
+        TestLane.run(lane, Stream.concat(args.stream(), queue).toList(), report::add, report::printDetail);
 
         String name = TestLane.displayName(lane);
         report.printDetail("The lane '" + name + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");

@@ -110,7 +110,6 @@ public final class TestSelection {
     private static List<PostDiscoveryFilter> testFilters(TestOptions options) {
         List<PostDiscoveryFilter> filters = new ArrayList<>();
         filters.add(TagFilter.includeTags(options.tier().tagExpression()));
-        filters.add(test -> FilterResult.includedIf(isAmong(test, options.only())));
         options.excludedTags().forEach(tag -> filters.add(TagFilter.excludeTags(tag)));
 
         if (options.lane() != null) {
@@ -138,13 +137,5 @@ public final class TestSelection {
         }
         String start = name.startsWith("^") ? name.substring(1) : "[^.]*" + name;
         return "(?i)(.*\\.)?(?=" + start + ")[^.]*Test";
-    }
-
-    private static boolean isAmong(TestDescriptor test, List<String> scopes) {
-        if (scopes.isEmpty() || !(test.getSource().orElse(null) instanceof MethodSource method)) {
-            return true;
-        }
-        return scopes.contains(method.getClassName())
-                || scopes.contains(method.getClassName() + "#" + method.getMethodName());
     }
 }

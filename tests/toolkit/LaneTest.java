@@ -54,7 +54,7 @@ class LaneTest {
             TestOptions options = TestOptions.parse(List.of(tier));
             List<String> inLanes = new ArrayList<>();
             for (String lane : TestScheduler.LANES) {
-                inLanes.addAll(TestSelection.findMethods(options.inLane(lane, List.of())));
+                inLanes.addAll(TestSelection.findMethods(options.inLane(lane)));
             }
 
             TestSelection.findMethods(options)

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c58bb247
+// The formatter notices an edit by this checksum: cba5911a
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -2840,13 +2840,20 @@ public class KillNode implements Callable<Integer> {
         /** Polls until the state meets the condition or the time is up, and returns the last state. */
         public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
             long deadlineMs = nowMs() + timeout.toMillis();
+            ClusterState state = judge();
             while (true) {
                 long nextMs = nowMs() + AWAIT_INTERVAL_MS;
-                ClusterState state = poll(AWAIT_INTERVAL_MS);
+                state = poll(state, AWAIT_INTERVAL_MS);
                 if (condition.test(state) || nowMs() > deadlineMs) {
                     return state;
                 }
                 TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
+
+                // A slow response may have arrived since the poll, and then no further request is needed.
+                state = judge();
+                if (condition.test(state)) {
+                    return state;
+                }
             }
         }
 
@@ -2871,7 +2878,10 @@ public class KillNode implements Callable<Integer> {
 
         /** Sends each request that isn't still pending, and waits up to the given time for those. */
         public ClusterState poll(long waitMs) throws InterruptedException {
-            ClusterState state = judge();
+            return poll(judge(), waitMs);
+        }
+
+        private ClusterState poll(ClusterState state, long waitMs) throws InterruptedException {
             boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
             if (isLate && scope == Scope.QUORUM) {
                 scope = Scope.ALL_NODES;

@@ -129,13 +129,20 @@ public final class ClusterObserver implements AutoCloseable {
     /** Polls until the state meets the condition or the time is up, and returns the last state. */
     public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
         long deadlineMs = nowMs() + timeout.toMillis();
+        ClusterState state = judge();
         while (true) {
             long nextMs = nowMs() + AWAIT_INTERVAL_MS;
-            ClusterState state = poll(AWAIT_INTERVAL_MS);
+            state = poll(state, AWAIT_INTERVAL_MS);
             if (condition.test(state) || nowMs() > deadlineMs) {
                 return state;
             }
             TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
+
+            // A slow response may have arrived since the poll, and then no further request is needed.
+            state = judge();
+            if (condition.test(state)) {
+                return state;
+            }
         }
     }
 
@@ -160,7 +167,10 @@ public final class ClusterObserver implements AutoCloseable {
 
     /** Sends each request that isn't still pending, and waits up to the given time for those. */
     public ClusterState poll(long waitMs) throws InterruptedException {
-        ClusterState state = judge();
+        return poll(judge(), waitMs);
+    }
+
+    private ClusterState poll(ClusterState state, long waitMs) throws InterruptedException {
         boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
         if (isLate && scope == Scope.QUORUM) {
             scope = Scope.ALL_NODES;

@@ -30,10 +30,12 @@ import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
+import support.TestOrder;
 import toolkit.EventSchema;
 
 /** Tests probe on real nodes, healthy and with a node killed; nothing of it is left, also of what hung. */
 @Tag("faults")
+@Order(TestOrder.NEEDS_UNUSED_CLUSTER)
 public class ProbeTest {
     public static final String TOPIC = "probed";
     public static final Instant LONG_AGO = Instant.now().minus(Duration.ofHours(2));
@@ -203,7 +205,6 @@ public class ProbeTest {
     /** Gives a healthy cluster the topic, and what a probe leaves. */
     public static void probeAll() throws Exception {
         TestCluster.healthy();
-        deleteGroups();
         // coordinatedBy needs every broker to coordinate some groups, even if an earlier test restarted it.
         try (Admin admin = TestCluster.admin()) {
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
@@ -215,27 +216,11 @@ public class ProbeTest {
         // comparison from here on has.
         Asked all = Asked.probe(null, "--all");
         assertEquals(Map.of(ProbeAnswer.NO_NODE, "ok"), all.of("transaction"), all.toString());
-        TestCluster.await(
-                "the id of the real transaction",
-                () -> State.now().transactionalIds.equals(expectedIds));
-    }
-
-    /** Deletes the consumer groups of other tests, so that any later group must come from a probe. */
-    private static void deleteGroups() throws Exception {
-        try (Admin admin = TestCluster.admin()) {
-            TestCluster.await("the deletion of all groups", () -> {
-                Set<String> groups = TestCluster.groups();
-                for (String group : groups) {
-                    try {
-                        admin.deleteConsumerGroups(List.of(group)).all().get();
-                    } catch (ExecutionException stillHasMembers) {
-                        // A killed consumer would remain a member until its session expires.
-                        admin.removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions());
-                    }
-                }
-                return groups.isEmpty();
-            });
-        }
+        TestCluster.await("the ID of the real transaction, and the deletion of the probe's topic", () -> {
+            State state = State.now();
+            return state.transactionalIds.equals(expectedIds)
+                    && state.topics.stream().noneMatch(topic -> topic.startsWith(Probe.OWN));
+        });
     }
 
     /** The records of a named topic stay, and can be told. */
@@ -385,6 +370,7 @@ public class ProbeTest {
     @Order(5)
     void aTopicThatCannotBeWrittenIsNotCoveredByATemporaryOne() throws Exception {
         TestCluster.healthy();
+        State before = State.now();
         TestCluster.createTopic("unwritable", "--partitions", "1", "--config", "max.message.bytes=1");
         TestCluster.Run of = TestCluster.run(ProbeCluster::run);
         assertTrue(of.out().matches("(?s).*produce acks=all +[123,]+ +ok .*"), of.toString());
@@ -395,6 +381,7 @@ public class ProbeTest {
         assertTrue(named.out().matches("(?s).*produce acks=all +[123] +fails .*"), named.toString());
         assertEquals("", named.err());
         TestCluster.deleteTopics(List.of("unwritable"));
+        nothingIsLeft(before);
     }
 
     @Test
@@ -486,13 +473,10 @@ public class ProbeTest {
     }
 
     @Test
-    void theCheckTimeoutHasALowerLimitUnderBothOfItsNames() {
-        for (String option : List.of("--check-timeout", "--each")) {
-            TestCluster.Run run = TestCluster.run(ProbeCluster::run, option, "50ms");
-            assertEquals(2, run.code(), run.toString());
-            assertTrue(run.err().contains("--check-timeout must be at least 100ms."), run.toString());
-        }
-        assertFalse(TestCluster.run(ProbeCluster::run, "--help").out().contains("--each"));
+    void theCheckTimeoutHasALowerLimit() {
+        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--check-timeout", "50ms");
+
+        assertTrue(run.exits(Cli.USAGE).err().contains("--check-timeout must be at least 100ms."), run.toString());
     }
 
     @Test

@@ -20,6 +20,9 @@ public final class TestOrder extends ClassOrderer.OrderAnnotation {
     /** The class uses another cluster first, and then the shared one. */
     public static final int STARTS_SHARED_CLUSTER = 2;
 
+    /** The class compares all topics and groups of the shared cluster, so it runs before other classes add theirs. */
+    public static final int NEEDS_UNUSED_CLUSTER = 3;
+
     /** The class leaves the shared cluster stopped, so it runs after the classes without a position. */
     public static final int STOPS_SHARED_CLUSTER = Order.DEFAULT + 1;
 

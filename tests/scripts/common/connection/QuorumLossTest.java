@@ -15,9 +15,11 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.watchisr.WatchTest;
 import support.TestCluster;
+import support.TestOrder;
 
 /** One loss of the quorum, and what scripts print of it: while two of three nodes are dead, and when they are back. */
 @Tag("faults")
+@Order(TestOrder.NEEDS_UNUSED_CLUSTER)
 public class QuorumLossTest {
     private static final Path EVENTS = TestCluster.HOME.resolve("quorum-loss.jsonl");
 

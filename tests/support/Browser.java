@@ -34,10 +34,7 @@ public class Browser implements Closeable {
     public Browser() throws Exception {
         required();
         profile = Files.createTempDirectory("kraft-lab-browser");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
         base = "http://127.0.0.1:" + port;
         driver = new ProcessBuilder("chromedriver", "--port=" + port)
                 .redirectErrorStream(true)

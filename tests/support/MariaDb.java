@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +33,7 @@ public final class MariaDb implements AutoCloseable {
     public MariaDb(String... options) throws Exception {
         assumeTrue(Files.isExecutable(PROGRAM), "Debian's package mariadb-server isn't installed");
         drivers = MavenJars.load(DRIVERS);
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = Ports.reserve();
 
         directory = Files.createTempDirectory(Path.of("/tmp"), "kraft-lab-mariadb");
         String data = "--datadir=" + directory + "/data";

@@ -13,9 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoters;
@@ -44,7 +42,7 @@ public class OddCluster implements AutoCloseable {
     /** Starts dedicated controllers, ids from 3000 on, with a static quorum, and brokers, ids from 101 on. */
     public static OddCluster dedicated(Path folder, int controllers, int brokers) throws Exception {
         OddCluster cluster = new OddCluster(folder);
-        List<Integer> ports = freePorts(controllers + brokers);
+        List<Integer> ports = Ports.reserve(controllers + brokers);
         List<String> voters = new ArrayList<>();
         for (int i = 0; i < controllers; i++) voters.add(3000 + i + "@" + LOOPBACK + ":" + ports.get(i));
         String quorum = "controller.quorum.voters=" + String.join(",", voters) + "\n";
@@ -72,7 +70,7 @@ public class OddCluster implements AutoCloseable {
      */
     public static OddCluster single(Path folder) throws Exception {
         OddCluster cluster = new OddCluster(folder);
-        List<Integer> ports = freePorts(5);
+        List<Integer> ports = Ports.reserve(5);
         List<String> names = List.of("plain", "sasl", "tls", "lost", "controller");
         for (int i = 0; i < names.size(); i++) cluster.ports.put(names.get(i), ports.get(i));
         Path keys = cluster.createKeyStore();
@@ -209,17 +207,5 @@ public class OddCluster implements AutoCloseable {
         String output = new String(keytool.getInputStream().readAllBytes(), UTF_8);
         if (keytool.waitFor() != 0) throw new IllegalStateException("keytool: " + output);
         return store;
-    }
-
-    /**
-     * Returns ports outside the ephemeral range: a client's connection could take one before the node listens on it.
-     */
-    public static List<Integer> freePorts(int count) {
-        int first = 21_000 + new Random().nextInt(6_000);
-        return IntStream.range(first, 29_000)
-                .filter(TestCluster::isFree)
-                .limit(count)
-                .boxed()
-                .toList();
     }
 }

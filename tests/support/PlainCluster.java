@@ -39,7 +39,7 @@ public final class PlainCluster {
     }
 
     private final Path directory;
-    private final List<Integer> ports = OddCluster.freePorts(MAX_PROCESSES * Port.values().length);
+    private final List<Integer> ports = Ports.reserve(MAX_PROCESSES * Port.values().length);
     private final Map<Integer, Properties> settings = new HashMap<>();
     private final Map<Integer, Process> processes = new HashMap<>();
 

@@ -3,7 +3,6 @@ package support;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -76,7 +75,7 @@ public final class PlantedLogs implements AutoCloseable {
     private final ServerSocket server;
 
     public PlantedLogs() throws IOException {
-        server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
+        server = new MockServerSocket();
         Daemons.start("planted-logs", this::accept);
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,9 +34,7 @@ public final class Postgres implements AutoCloseable {
             programs = versions.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
         }
 
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = Ports.reserve();
         directory = Files.createTempDirectory(Path.of("/tmp"), "kraft-lab-postgres");
         if (isRoot()) {
             Examples.run("chown", USER, directory.toString());

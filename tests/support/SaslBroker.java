@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -76,7 +75,7 @@ public final class SaslBroker implements AutoCloseable {
     public SaslBroker(String password, String token) throws IOException {
         this.password = password;
         this.token = token;
-        server = new ServerSocket(0, 0, InetAddress.getByName("localhost"));
+        server = new MockServerSocket();
         Daemons.start("sasl-broker", this::accept);
     }
 

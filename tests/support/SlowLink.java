@@ -22,7 +22,7 @@ public final class SlowLink implements AutoCloseable {
     }
 
     public SlowLink(int port, Duration roundTrip) throws IOException {
-        server = new ServerSocket(port, 50, InetAddress.getByName(ADDRESS));
+        server = new MockServerSocket(ADDRESS, port);
         delayMs = roundTrip.toMillis() / 2;
         Daemons.start("slow-link", quietly(() -> {
             while (true) {

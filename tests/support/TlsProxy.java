@@ -22,7 +22,7 @@ public final class TlsProxy implements AutoCloseable {
     private static final int TLS_HANDSHAKE = 0x16;
 
     private final SSLContext tls = SSLContext.getInstance("TLS");
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket server = new MockServerSocket();
     private final int targetPort;
     private final Path clientConfig;
 

@@ -15,8 +15,8 @@ import scripts.Nodes;
 import scripts.WatchIsr;
 import scripts.WatchLeaders;
 import support.ChildArchive;
-import support.OddCluster;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests what scripts make of clusters that know less than the version they are written for. */
@@ -70,7 +70,7 @@ class KafkaVersionsTest {
     @Test
     void aBrokerThatWasJustKilledIsNotWaitedFor() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0)) {
-            brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
+            brokers.portOfThird = OptionalInt.of(Ports.reserve());
 
             TestCluster.Run nodes = assertTimeoutPreemptively(
                     Duration.ofMinutes(1), () -> ask(brokers, Nodes::run, "--runtime", "external", "--timeout", "10m"));
@@ -81,7 +81,7 @@ class KafkaVersionsTest {
 
     @Test
     void untilWaitsForAClusterThatDoesNotListenYet() throws Exception {
-        int port = OddCluster.freePorts(1).get(0);
+        int port = Ports.reserve();
         String[] until = {"--until", "in-sync", "--timeout", "1s", "-b", "localhost:" + port};
         TestCluster.Run none = TestCluster.run(WatchIsr::run, until);
         assertEquals(10, none.code(), none.toString());

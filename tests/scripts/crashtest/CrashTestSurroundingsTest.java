@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.CrashTestOutcome;
+import support.Ports;
 import support.Repository;
 import support.SampleApp;
 import support.SampleService;
@@ -48,14 +46,8 @@ class CrashTestSurroundingsTest {
                 .toList();
     }
 
-    private static String freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return String.valueOf(socket.getLocalPort());
-        }
-    }
-
     private CrashTestOutcome request(String steps, List<String> options, String trait) throws Exception {
-        String port = freePort();
+        String port = String.valueOf(Ports.reserve());
         List<String> all =
                 new ArrayList<>(List.of("--input-url", "http://127.0.0.1:" + port + "/{id}", "--output", "out"));
         all.addAll(options);
@@ -156,7 +148,7 @@ class CrashTestSurroundingsTest {
     @Tag("nightly")
     void wireMockStandsInForAnApiAndItsJournalIsTheOutput() throws Exception {
         assumeTrue(Terminal.has("jq") && Terminal.has("curl"), "jq or curl isn't installed");
-        String port = freePort();
+        String port = String.valueOf(Ports.reserve());
         Files.createDirectories(directory.resolve("stubs/mappings"));
         Files.writeString(
                 directory.resolve("stubs/mappings/orders.json"),

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
-import support.OddCluster;
 import support.PlantedBrokers;
+import support.Ports;
 
 /** Runs find-controller as a process. */
 class FindControllerTest {
@@ -60,7 +60,7 @@ class FindControllerTest {
 
     @Test
     void skipsUnreachableBootstrapAddress() throws Exception {
-        String closedAddress = "localhost:" + OddCluster.freePorts(1).get(0);
+        String closedAddress = "localhost:" + Ports.reserve();
 
         assertEquals("2\n", findController(closedAddress + "," + brokers.address()));
         assertEquals(1, Collections.frequency(brokers.asked, ApiKeys.DESCRIBE_QUORUM), "" + brokers.asked);

@@ -26,8 +26,8 @@ import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.common.connection.ReachTest;
 import scripts.lib.core.cli.Cli;
-import support.OddCluster;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 import support.TlsProxy;
 
@@ -58,7 +58,7 @@ class HealthEvidenceTest {
     }
 
     private void closeThirdPort() throws Exception {
-        brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
+        brokers.portOfThird = OptionalInt.of(Ports.reserve());
     }
 
     private void fenceThirdBroker() throws Exception {
@@ -113,7 +113,7 @@ class HealthEvidenceTest {
 
     @Test
     void doesNotTakeControllersBehindAFirewallForDead() throws Exception {
-        int port = OddCluster.freePorts(1).get(0);
+        int port = Ports.reserve();
         brokers.isLeaderless = true;
         brokers.settings.put(
                 "controller.quorum.voters", "11@localhost:%d,12@localhost:%<d,13@localhost:%<d".formatted(port));

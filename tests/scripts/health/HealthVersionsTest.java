@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scripts.Health;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
-import support.OddCluster;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests health against mock brokers that behave like different Kafka versions. */
@@ -67,7 +67,7 @@ class HealthVersionsTest {
     @Test
     void reportsWrongAddressForUnreachableLiveBroker() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
+            brokers.portOfThird = OptionalInt.of(Ports.reserve());
 
             TestCluster.Run run = runHealth(brokers);
 

@@ -6,7 +6,6 @@ import java.io.*;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.ServerSocket;
 import java.nio.file.*;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,12 +52,8 @@ class DedicatedFaultsTest {
     static void start() throws Exception {
         temp = Files.createDirectories(TestCluster.HOME.resolve("dedicated"));
         TestRun.needs("cluster");
-        int broker, controller;
-        try (ServerSocket a = new ServerSocket(0);
-                ServerSocket b = new ServerSocket(0)) {
-            broker = a.getLocalPort();
-            controller = b.getLocalPort();
-        }
+        int broker = Ports.reserve();
+        int controller = Ports.reserve();
         bootstrap = "localhost:" + broker;
         quorum = "127.0.0.1:" + controller;
         start = "sh " + temp + "/start {id}";
@@ -220,10 +215,7 @@ class DedicatedFaultsTest {
     @Test
     @Order(4)
     void aProducerFindsABrokerThatItsMetadataDoesNotName() throws Exception {
-        int other;
-        try (ServerSocket free = new ServerSocket(0)) {
-            other = free.getLocalPort();
-        }
+        int other = Ports.reserve();
         Path events = temp.resolve("found.jsonl");
         String both = bootstrap + ",localhost:" + other;
         CompletableFuture<TestCluster.Run> producing = CompletableFuture.supplyAsync(() -> TestCluster.run(

@@ -26,6 +26,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Endpoint;
+import support.MockServerSocket;
 import support.PlantedBrokers;
 import support.TestCluster;
 import toolkit.ContractTest;
@@ -69,7 +70,7 @@ public class ReachTest {
         }
 
         public Planted(Kind kind, String advertised, int port) throws IOException {
-            server = new ServerSocket(port, 50, InetAddress.getByName("localhost"));
+            server = new MockServerSocket("localhost", port);
             this.kind = kind;
             this.advertised = advertised;
             Thread accepting = new Thread(this::accept, "planted");

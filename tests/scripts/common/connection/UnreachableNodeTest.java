@@ -21,8 +21,8 @@ import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.observer.StallDiagnosis;
-import support.OddCluster;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
 /** Checks against mock brokers that a node which this client can't use isn't taken for a dead one. */
@@ -69,7 +69,7 @@ class UnreachableNodeTest {
     @Test
     void createTopicRefersToHealthForANodeThatItCannotReach() {
         brokers.takesTopics = true;
-        brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
+        brokers.portOfThird = OptionalInt.of(Ports.reserve());
 
         String err =
                 run(CreateTopic::run, "new", "--partitions=3", "--timeout=10s").err();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import support.Examples;
 import support.MariaDb;
+import support.Ports;
 import support.Postgres;
 import support.Terminal;
 import support.TestCluster;
@@ -179,10 +179,7 @@ class ServerErrorsTest {
     void redisRefusesACommandAndTheTransactionThatContainsIt(@TempDir Path directory) throws Exception {
         assumeTrue(Terminal.has("redis-server"), "Debian's package redis-server isn't installed");
         Examples.assumePythonModule("redis");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.reserve();
 
         Process server = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port", String.valueOf(port))
                 .directory(directory.toFile())

@@ -31,6 +31,7 @@ import scripts.crashtest.calls.Dependency;
 import scripts.crashtest.calls.Treatment;
 import scripts.crashtest.history.RunClock;
 import scripts.lib.cluster.network.ProxyAccess;
+import support.MockServerSocket;
 import support.TestCluster;
 
 /** Sends lines through the proxy to a server that echoes them. */
@@ -43,7 +44,7 @@ class DependencyTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+        server = new MockServerSocket();
         var address = (InetSocketAddress) server.getLocalSocketAddress();
         dependency = new Dependency(
                 "db",

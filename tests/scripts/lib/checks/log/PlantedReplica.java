@@ -3,7 +3,6 @@ package scripts.lib.checks.log;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -32,6 +31,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 import scripts.lib.core.util.Daemons;
+import support.MockServerSocket;
 
 /** A mock broker that serves its own copy of a {@link PlantedPartition}, which may differ from the other copies. */
 public final class PlantedReplica implements AutoCloseable {
@@ -51,7 +51,7 @@ public final class PlantedReplica implements AutoCloseable {
     public volatile long firstReadableOffset;
 
     private final PlantedPartition partition;
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
+    private final ServerSocket server = new MockServerSocket();
 
     PlantedReplica(int id, PlantedPartition partition) throws IOException {
         this.partition = partition;

@@ -3,7 +3,6 @@ package scripts.lib.clients.witness;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.BufferUnderflowException;
@@ -21,6 +20,7 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
+import support.MockServerSocket;
 
 /**
  * A fake broker that responds to every request immediately and without an error. It records the type of each request,
@@ -34,7 +34,7 @@ public final class WireBroker implements AutoCloseable {
     /** If this is set, responses carry a correlation ID that matches no request. */
     volatile boolean sendsWrongCorrelationId;
 
-    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
+    private final ServerSocket server = new MockServerSocket();
 
     WireBroker() throws IOException {
         startDaemon(() -> {

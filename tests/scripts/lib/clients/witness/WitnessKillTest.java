@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests what happens when the witness process is killed while a client is connected. */
@@ -23,7 +24,7 @@ class WitnessKillTest {
     @Tag("slow")
     @Test
     void disconnectsClientAndKeepsLedgerAfterRestart(@TempDir Path directory) throws Exception {
-        int port = WitnessProcess.freePort();
+        int port = Ports.reserve();
         Path ledger = directory.resolve("ledger");
 
         try (WireBroker broker = new WireBroker()) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import support.Ports;
 
 /**
  * Sends memory-intensive traffic to a witness process with a small heap. The process exits if it runs out of memory.
@@ -34,7 +35,7 @@ class WitnessMemoryTest {
 
     @BeforeEach
     void startWitness(@TempDir Path directory) throws Exception {
-        port = WitnessProcess.freePort();
+        port = Ports.reserve();
         witness = new WitnessProcess(broker, port, directory, "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
     }
 

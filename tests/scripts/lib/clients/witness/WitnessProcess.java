@@ -3,12 +3,14 @@ package scripts.lib.clients.witness;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.Node;
 import scripts.Witness;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.kafka.PortState;
 import support.ChildArchive;
 import support.TestCluster;
 
@@ -40,14 +42,9 @@ final class WitnessProcess implements AutoCloseable {
 
         TestCluster.await("the witness", () -> {
             assertTrue(process.isAlive(), this::output);
-            return !TestCluster.isFree(port);
+            // A check that binds the port could take it just when the witness needs it.
+            return Endpoint.knock(new Node(0, "localhost", port)) == PortState.OPEN;
         });
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Returns the combined stdout and stderr of the process so far. */

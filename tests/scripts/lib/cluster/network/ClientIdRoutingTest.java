@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import support.MockServerSocket;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests {@link LinkRouting#BY_CLIENT_ID}. Two echo servers are the client port and the controller port of node 1. */
@@ -74,15 +76,15 @@ class ClientIdRoutingTest {
     /** Returns the advertised port, at which the forwarder will listen. */
     private int startEchoServer() throws IOException {
         int portOffset = LinkRouting.BY_CLIENT_ID.nodeAddress(1, 0).getPort();
-        while (true) {
-            ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-            nodeSockets.add(server);
-            int advertisedPort = server.getLocalPort() - portOffset;
-            if (TestCluster.isFree(advertisedPort)) {
-                new Thread(() -> serve(server)).start();
-                return advertisedPort;
-            }
+        int advertisedPort = Ports.reserve();
+        while (!Ports.tryReserve(advertisedPort + portOffset)) {
+            advertisedPort = Ports.reserve();
         }
+
+        ServerSocket server = new MockServerSocket("127.0.0.1", advertisedPort + portOffset);
+        nodeSockets.add(server);
+        new Thread(() -> serve(server)).start();
+        return advertisedPort;
     }
 
     private void serve(ServerSocket server) {

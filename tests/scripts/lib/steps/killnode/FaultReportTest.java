@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +23,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Await;
 import scripts.lib.core.util.ExitCodes.Exit;
 import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests that the engine of kill-node reports a fault or a restart only if it has happened. */
@@ -173,9 +172,7 @@ class FaultReportTest {
         var runtime = new OneNode(RuntimeKind.EMBEDDED, node(1, "controller", Target.State.RUNNING), "exit");
         assertTrue(isBack(new Injector(runtime, clients)));
 
-        ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("localhost"));
-        port.close();
-        Target down = new Target(1, "kafka01", "localhost", port.getLocalPort(), "controller", Target.State.RUNNING);
+        Target down = new Target(1, "kafka01", "localhost", Ports.reserve(), "controller", Target.State.RUNNING);
         assertFalse(isBack(new Injector(new OneNode(RuntimeKind.EMBEDDED, down, "exit"), clients)));
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -29,6 +28,7 @@ import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.faults.model.FaultTask;
+import support.MockServerSocket;
 import support.PlantedBrokers;
 import support.TestCluster;
 import support.TestOrder;
@@ -54,7 +54,7 @@ class KillEvidenceTest {
     @BeforeEach
     void startBrokers() throws Exception {
         brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
-        third = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
+        third = new MockServerSocket();
         brokers.portOfThird = OptionalInt.of(third.getLocalPort());
         Daemons.start("third", new FutureTask<>(this::forward));
     }

@@ -38,8 +38,9 @@ final class NodePort implements Runnable {
         listeners.values().forEach(listener -> listener.update(nodeListening));
     }
 
-    /** Tries to open the probe connection, unless it is already open or connecting. */
+    /** Tries to open the listeners whose address was in use, and the probe connection if there is none. */
     void poll() {
+        updateListeners();
         if (probe != null) {
             return;
         }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -32,12 +31,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import support.MockServerSocket;
+import support.Ports;
 import support.TestCluster;
 
 /** Tests the forwarder with an echo server as node 1. The tests connect to it as node 2 or as a client. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no loopback address for each link")
 class LinkForwarderTest {
     private static final Link LINK = new Link(2, 1);
+    private static final Link CLIENT_LINK = new Link(Link.CLIENTS, 1);
     private static final int TIMEOUT_MS = 60_000;
     private static final int NO_RESPONSE_TIMEOUT_MS = 100;
 
@@ -51,14 +53,15 @@ class LinkForwarderTest {
 
     @BeforeEach
     void startNodeAndForwarder() throws Exception {
-        node = startEchoServer(0);
+        node = startEchoServer(Ports.reserve());
         rules = LinkRules.withoutFaults(
                 LinkRouting.BY_ADDRESS, new TreeMap<>(Map.of(1, List.of(node.getLocalPort()), 2, List.of())));
         Files.writeString(directory.resolve(LinkRules.RULES_FILE), rules.text());
 
         forwarder = new Thread(() -> assertDoesNotThrow(() -> LinkForwarder.main(directory.toString())));
         forwarder.start();
-        awaitListening(true);
+        awaitListening(LINK, true);
+        awaitListening(CLIENT_LINK, true);
     }
 
     @AfterEach
@@ -78,9 +81,7 @@ class LinkForwarderTest {
     }
 
     private ServerSocket startEchoServer(int port) throws IOException {
-        ServerSocket server = new ServerSocket();
-        server.setReuseAddress(true);
-        server.bind(new InetSocketAddress("127.0.1.1", port));
+        ServerSocket server = new MockServerSocket("127.0.1.1", port);
 
         Thread thread = new Thread(() -> serve(server));
         thread.setDaemon(true);
@@ -136,9 +137,9 @@ class LinkForwarderTest {
         return socket;
     }
 
-    private void awaitListening(boolean shouldListen) throws Exception {
+    private void awaitListening(Link link, boolean shouldListen) throws Exception {
         TestCluster.await(shouldListen ? "the link to accept connections" : "the link to refuse connections", () -> {
-            try (Socket socket = connect(LINK)) {
+            try (Socket socket = connect(link)) {
                 return shouldListen;
             } catch (ConnectException refused) {
                 return !shouldListen;
@@ -182,7 +183,7 @@ class LinkForwarderTest {
     void cutDiscardsTrafficOnlyOnThatLink() throws Exception {
         try (Socket openedBeforeCut = connect(LINK);
                 Socket idle = connect(LINK);
-                Socket client = connect(new Link(Link.CLIENTS, 1))) {
+                Socket client = connect(CLIENT_LINK)) {
             send(idle, "a");
             assertEquals("a", receive(idle, 1));
 
@@ -252,11 +253,28 @@ class LinkForwarderTest {
             connect(LINK).close();
 
             heal();
-            awaitListening(false);
+            awaitListening(LINK, false);
         }
 
         node = startEchoServer(port);
-        awaitListening(true);
+        awaitListening(LINK, true);
+    }
+
+    @Test
+    void aLinkOpensOnceItsAddressIsFree() throws Exception {
+        int port = node.getLocalPort();
+        killNode();
+        awaitListening(LINK, false);
+
+        try (ServerSocket blocker = new MockServerSocket(LINK.address(), port)) {
+            node = startEchoServer(port);
+            awaitListening(CLIENT_LINK, true);
+
+            // The forwarder has only one thread, so it has tried both links by the time that it confirms a rule.
+            changeRules(current -> current.slow(List.of(CLIENT_LINK), 1));
+        }
+
+        awaitListening(LINK, true);
     }
 
     @Test

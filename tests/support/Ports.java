@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 
 /** Reserves ports for tests, and checks a port without the code under test. */
 public final class Ports {
-    /** This range is above the ports of private clusters, and below the lab's ports and all ephemeral ports. */
-    private static final int FIRST_PORT = 25_000;
+    /** This range is above the private clusters, and below the lab's first three port bases and ephemeral ports. */
+    private static final int FIRST_PORT = 24_600;
 
-    private static final int PORT_COUNT = 3_000;
+    private static final int PORT_COUNT = 2_500;
 
     /** A JVM keeps only its latest reservations, which are far more than one test needs. */
     private static final int MAX_RESERVATIONS = 100;

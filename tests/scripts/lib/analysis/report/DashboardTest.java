@@ -21,6 +21,7 @@ import scripts.Dashboard;
 import scripts.Report;
 import support.Browser;
 import support.PlantedRun;
+import support.Ports;
 import support.TestCluster;
 
 /**
@@ -289,8 +290,8 @@ public class DashboardTest {
         // The events lie in the future, so the page's clock stays at the last one however slow the test is.
         Instant start = Instant.now().plusSeconds(3600);
         append(events, ack(start, 1));
-        LivePage first = serve(events, 0);
-        int port = URI.create(first.address()).getPort();
+        int port = Ports.reserve();
+        LivePage first = serve(events, port);
         try (Browser browser = new Browser()) {
             browser.viewport(1440, 900, false);
             browser.open(first.address());

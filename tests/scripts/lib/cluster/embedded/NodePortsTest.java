@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -88,6 +89,7 @@ class NodePortsTest {
         }
     }
 
+    @Tag("shapes")
     @Test
     void newClusterChoosesOtherPortsIfTheDefaultsAreInUse() throws Exception {
         ClusterShape requested = options().make();
@@ -111,6 +113,7 @@ class NodePortsTest {
         }
     }
 
+    @Tag("shapes")
     @Test
     void portConflictNamesThePortAndSuggestsAFreePortBase() throws Exception {
         int freeBase = findFreeBase();
@@ -136,6 +139,7 @@ class NodePortsTest {
     }
 
     /** Only a user who passed {@code --fresh} gets advice that deletes data, and that advice includes a warning. */
+    @Tag("shapes")
     @Test
     void stoppedClusterKeepsItsDataIfItsPortsAreInUse() throws Exception {
         HomeTest.plant(dataDir);
@@ -168,6 +172,7 @@ class NodePortsTest {
     }
 
     /** Nodes take seconds to bind their ports. Without a claim, the ports would look free during that time. */
+    @Tag("shapes")
     @Test
     void claimReservesThePortBaseUntilItIsClosed() throws Exception {
         int freeBase = findFreeBase();

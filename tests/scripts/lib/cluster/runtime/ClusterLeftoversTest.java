@@ -88,6 +88,7 @@ class ClusterLeftoversTest {
     }
 
     /** Another user's cluster may have them, or one in Docker. */
+    @Tag("shapes")
     @Test
     void whereTheUsualPortsAreTakenOthersAreChosen() throws Exception {
         try (ServerSocket neighbour = new ServerSocket()) {

@@ -74,25 +74,6 @@ public class CompareSettings implements Callable<Integer> {
                     + " topic, include topic=TOPIC.")
     List<String> settings = List.of();
 
-    /** The options of an earlier version, in place of --setting: each names the letter of its setting. */
-    @Option(names = "--a", hidden = true, description = "Deprecated: use --setting.")
-    String a;
-
-    @Option(names = "--b", hidden = true, description = "Deprecated: use --setting.")
-    String b;
-
-    @Option(names = "--c", hidden = true, description = "Deprecated: use --setting.")
-    String c;
-
-    @Option(names = "--d", hidden = true, description = "Deprecated: use --setting.")
-    String d;
-
-    @Option(names = "--e", hidden = true, description = "Deprecated: use --setting.")
-    String e;
-
-    @Option(names = "--f", hidden = true, description = "Deprecated: use --setting.")
-    String f;
-
     @Option(
             names = "--rounds",
             paramLabel = "N",
@@ -240,19 +221,13 @@ public class CompareSettings implements Callable<Integer> {
 
     /** Returns the settings by their letters, in the order of these. */
     private Map<String, String> byLetter() {
-        List<String> all = Arrays.asList(a, b, c, d, e, f);
-        if (!settings.isEmpty()) {
-            Cli.require(
-                    all.stream().allMatch(Objects::isNull),
-                    "The options --a through --f can't be combined with --setting. Use --setting for every setting.");
-            all = settings;
-        }
+        Cli.require(
+                settings.size() >= 2 && settings.size() <= MOST_SETTINGS,
+                "Specify 2 to 26 settings to compare. Use --setting 'NAME=VALUE ...' for each.");
+
         Map<String, String> byLetter = new TreeMap<>();
-        for (int i = 0; i < Math.min(MOST_SETTINGS, all.size()); i++) {
-            if (all.get(i) != null) byLetter.put("" + (char) ('A' + i), all.get(i));
-        }
-        if (byLetter.size() < 2 || !byLetter.containsKey(FIRST) || all.size() > MOST_SETTINGS) {
-            throw new Cli.Exit(2, "Specify 2 to 26 settings to compare. Use --setting 'NAME=VALUE ...' for each.");
+        for (int i = 0; i < settings.size(); i++) {
+            byLetter.put("" + (char) ('A' + i), settings.get(i));
         }
         return byLetter;
     }

@@ -132,9 +132,6 @@ public class Lab implements Callable<Integer> {
         junit.requireUsable();
         if (explore.isRequested()) {
             NamedCluster.warnIfIgnored(common, "--explore");
-            if (common.isTyped("--observe")) {
-                common.warnAboutUnused("--observe", "--explore generates its own waits");
-            }
 
             Exploration.Setup setup = new Exploration.Setup(explore, choice.mystery.seed(), out, home.dataDir, lang);
             return new Exploration(setup, junit, new LabTrials(Lab::runTrial, common, choice, includesUnsafe)).run();

@@ -62,13 +62,8 @@ public class ProbeCluster implements Callable<Integer> {
             description =
                     "Report an operation as hanging if it takes longer than this (default: 4s). A distant cluster gets"
                             + " extra time for connecting.")
-    Duration checkTimeout = Duration.ofSeconds(4); // a default of picocli's would override --each
+    Duration checkTimeout = Duration.ofSeconds(4);
 
-    /** The name of an earlier version. */
-    @Option(names = "--each", hidden = true, description = "Deprecated: use --check-timeout.")
-    void each(Duration timeout) {
-        checkTimeout = timeout;
-    }
 
     @Option(
             names = "--all",

@@ -200,17 +200,6 @@ class CompareSettingsTest {
         assertFalse(run.err().contains("producers' buffers"), run.err());
     }
 
-    /** The lettered options of an earlier version are sorted by letter, whatever order they come in. */
-    @Test
-    void theLetteredOptionsStillWork() {
-        List<String> asked = new ArrayList<>();
-        TestCluster.Run run = run(asked, "--throughput 500 --rounds 4 --b acks=all --a acks=-1 --d acks=0");
-        assertEquals(0, run.code(), run.toString());
-        assertEquals(
-                List.of("A: acks=-1", "B: acks=all", "D: acks=0"),
-                run.out().lines().limit(3).toList());
-        assertEquals(List.of("acks=-1", "acks=all", "acks=0"), asked.subList(0, 3));
-    }
 
     /** For any number of settings, each one is equally often at each place and after each other one. */
     @Test
@@ -357,8 +346,6 @@ class CompareSettingsTest {
     @Test
     void usageShowsTheRequiredOptions() {
         assertUsage(CompareSettings::run, "Usage: compare-settings --topic TOPIC --setting 'NAME=VALUE ...'...");
-        assertFalse(
-                TestCluster.run(CompareSettings::run, "--help").out().contains("--a "), "the old options are hidden");
     }
 
     @Test
@@ -368,13 +355,7 @@ class CompareSettingsTest {
                 "--setting acks=1",
                 "--setting acks=1 --setting acks",
                 "--setting acks=1 --setting acks=all --rounds 1",
-                "--setting acks=1 --setting acks=all --a acks=0",
-                "--setting x=1 ".repeat(27),
-                "--a acks=1",
-                "--b acks=1",
-                "--b acks=1 --c acks=1",
-                "--a acks=1 --b acks",
-                "--a acks=1 --b acks=all --rounds 1")) {
+                "--setting x=1 ".repeat(27))) {
             TestCluster.Run run = TestCluster.run(CompareSettings::run, TestCluster.with(LOAD, bad.split(" +")));
             assertEquals(2, run.code(), bad + run);
         }

@@ -96,19 +96,6 @@ public class DocumentsTest {
 
     // ---- Form ----
 
-    /** These options were renamed. The old names still work, but only as hidden aliases. */
-    @Test
-    void documentsUseCurrentOptionNames() throws Exception {
-        Pattern formerOption = Pattern.compile("--(each|hold|observe|run|[a-f])(?![\\w-])");
-        List<String> names = new ArrayList<>(files());
-        names.removeIf(name -> name.matches(".*\\.(png|jpg|gif|jar|pyc)"));
-        names.add("scripts/lib/experiments/lab/lab-messages.properties");
-
-        for (String name : names) {
-            Matcher found = formerOption.matcher(read(name));
-            assertFalse(found.find(), () -> name + " uses " + found.group());
-        }
-    }
 
     /** A placeholder can't be pasted, and a stranger could register it and serve code from it. */
     @Test

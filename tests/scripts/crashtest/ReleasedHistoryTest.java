@@ -28,7 +28,7 @@ import scripts.lib.core.events.Event;
 import support.Repository;
 import support.TestCluster;
 
-/** Reads the histories and the option files that earlier releases of crash-test wrote or accepted. */
+/** Reads the histories that releases of crash-test have stored. */
 class ReleasedHistoryTest {
     private static final Path RELEASE = Repository.ROOT.resolve("tests/released/7785764");
 
@@ -146,15 +146,4 @@ class ReleasedHistoryTest {
                 .toList();
     }
 
-    @Test
-    void aFileWithOptionsGivesTheSameArguments() {
-        List<String> arguments = ArgumentFiles.expand(
-                List.of("@" + RELEASE.resolve("options.txt")),
-                new CommandLine(new CrashTestOptions()).getCommandSpec());
-
-        assertEquals(
-                "--input|orders|--output|invoices|--output-command|cat {state}/rows|--rate|5|--scenario|steps.txt|--"
-                        + "|/usr/bin/python3|dual_write.py|{state}|invoices",
-                String.join("|", arguments));
-    }
 }

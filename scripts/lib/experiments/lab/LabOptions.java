@@ -36,7 +36,6 @@ public final class LabOptions {
      */
     private static final Set<String> COPIED_OPTIONS = workloadOptionsAnd(
             "--wait-duration",
-            "--observe",
             "--timeout",
             "--bootstrap-server",
             "--command-config",
@@ -147,11 +146,8 @@ public final class LabOptions {
                     + " quorum is lost.")
     private Duration waitDuration;
 
-    @Option(names = "--observe", hidden = true, description = "Deprecated: use --wait-duration.")
-    private Duration deprecatedWaitDuration;
-
     public Duration waitDuration() {
-        return deprecatedWaitDuration == null ? waitDuration : deprecatedWaitDuration;
+        return waitDuration;
     }
 
     /** Returns true if the lab runs against the user's cluster. */

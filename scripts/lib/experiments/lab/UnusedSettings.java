@@ -18,10 +18,8 @@ final class UnusedSettings {
         boolean hasPlainWait = !options.mystery.isEnabled
                 && scenario.actions.stream()
                         .anyMatch(action -> action.keyword().equals("wait") && action.duration() == null);
-        for (String option : List.of("--wait-duration", "--observe")) {
-            if (common.isTyped(option) && !hasPlainWait) {
-                common.warnAboutUnused(option, "the scenario has no 'wait' step without a duration");
-            }
+        if (common.isTyped("--wait-duration") && !hasPlainWait) {
+            common.warnAboutUnused("--wait-duration", "the scenario has no 'wait' step without a duration");
         }
 
         if (options.isExternal() && scenario.settings.get("timeouts").isPresent()) {

@@ -133,13 +133,8 @@ public final class MatrixChoice {
             paramLabel = "DURATION",
             description = "Keep each fault in place for this long after it takes effect (default: 2s, or 60s with"
                     + " --programs).")
-    Duration faultDuration; // a default of picocli's would override --hold
+    Duration faultDuration;
 
-    /** The name of an earlier version. */
-    @Option(names = "--hold", hidden = true, description = "Deprecated: use --fault-duration.")
-    void hold(Duration duration) {
-        faultDuration = duration;
-    }
 
     @HelpLayout.Group("Consumer settings")
     @Option(

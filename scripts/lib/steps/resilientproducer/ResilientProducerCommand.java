@@ -133,10 +133,6 @@ public class ResilientProducerCommand implements Callable<Integer> {
                         + " RUN/PRODUCER/NUMBER.")
         String runId = SendSettings.Identity.newRunId();
 
-        @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
-        void run(String id) {
-            runId = id;
-        }
 
         @Option(
                 names = "--producer-id",

@@ -48,10 +48,8 @@ import support.Repository;
 import support.TestCluster;
 import toolkit.ContractTest;
 
-/** Takes what earlier releases took and made, word for word: tests/released has a folder for each of them. */
+/** Opens the data that releases have stored. Each release has a directory in tests/released. */
 class ReleasedTest {
-    private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
-
     @TempDir
     Path temp;
 
@@ -65,9 +63,6 @@ class ReleasedTest {
         }
     }
 
-    static List<Path> commandLines() throws IOException {
-        return all("commands.txt");
-    }
 
     static List<Path> scenarios() throws IOException {
         return all("scenario.txt");
@@ -85,33 +80,7 @@ class ReleasedTest {
         return all("cluster");
     }
 
-    /** Returns the words of a command line as a shell splits it. */
-    private static List<String> words(String line) {
-        return WORD.matcher(line)
-                .results()
-                .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("commandLines")
-    void commandLinesAreTaken(Path file) throws Exception {
-        Map<String, ContractTest.Alias> aliases = new HashMap<>();
-        ContractTest.aliases().forEach(alias -> aliases.put(alias.name(), alias));
-        List<String> refused = new ArrayList<>();
-        for (String line : Files.readAllLines(file)) {
-            if (line.isEmpty() || line.startsWith("#")) continue;
-            List<String> words = words(line);
-            ContractTest.Alias alias = aliases.get(words.remove(0));
-            words.addAll(0, alias.arguments());
-            try {
-                ContractTest.configure(alias.instance(), words);
-            } catch (InvocationTargetException e) {
-                refused.add(line + ": " + e.getCause().getMessage());
-            }
-        }
-        assertEquals(List.of(), refused);
-    }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scenarios")

@@ -99,7 +99,7 @@ class StandaloneCommandLineTest {
         watch-isr                       | --once --until=in-sync --internal --interval=1s
         resilient-producer              | --topic=t --rate=1 --count=1 --duration=1s --producers=1
         resilient-producer              | --acks=1 --mode=naive
-        resilient-producer              | --send-timeout=1s --ledger={dir}/new --run-id=a --run=a --producer-id=a
+        resilient-producer              | --send-timeout=1s --ledger={dir}/new --run-id=a --producer-id=a
         """)
     void aRepeatedOptionIsRejected(String line, String options) {
         String common = " --json --events={dir}/new --timeout=1s --command-config={dir}/empty"
@@ -228,7 +228,6 @@ class StandaloneCommandLineTest {
         resilient-producer --mode careful                                       | --mode
         resilient-producer --run-id a/b                                         | --run-id
         resilient-producer --run-id=                                            | --run-id
-        resilient-producer --run a/b                                            | --run-id
         resilient-producer --producer-id a/b                                    | --producer-id
         resilient-producer --producer-id=                                       | --producer-id
         resilient-producer --command-property linger.ms                         | linger.ms

@@ -141,7 +141,7 @@ class StandaloneEffectsTest {
 
         produce(
                         ResilientProducer::run,
-                        "--count 1 --mode naive --send-timeout 77s --run R --producer-id P --events",
+                        "--count 1 --mode naive --send-timeout 77s --run-id R --producer-id P --events",
                         events.toString())
                 .exits(Cli.OK);
 

@@ -417,12 +417,11 @@ class ScenarioTest {
     }
 
     @Test
-    void theFormerNameOfWaitDurationStillWorks() {
-        for (String option : List.of("--wait-duration", "--observe")) {
-            Lab lab = new Lab();
-            lab.common.configure(lab, ExperimentCluster.quiet(), event -> {}, List.of(option, "7s"));
-            assertEquals(Duration.ofSeconds(7), lab.choice.waitDuration(), option);
-        }
+    void theWaitDurationIsFiveSecondsUnlessItIsGiven() {
+        Lab given = new Lab();
+        given.common.configure(given, ExperimentCluster.quiet(), event -> {}, List.of("--wait-duration", "7s"));
+        assertEquals(Duration.ofSeconds(7), given.choice.waitDuration());
+
         Lab lab = new Lab();
         lab.common.configure(lab, ExperimentCluster.quiet(), event -> {}, List.of());
         assertEquals(Duration.ofSeconds(5), lab.choice.waitDuration());

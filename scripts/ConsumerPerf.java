@@ -434,8 +434,8 @@ public class ConsumerPerf implements Callable<Integer> {
         return latencies.getTotalCount() > 0 && run.records.aheadMs() == 0;
     }
 
-    private Latencies byKind(Histogram latencies, LatencyKind... emptyKinds) {
-        Latencies byKind = new Latencies(emptyKinds);
+    private Latencies byKind(Histogram latencies) {
+        Latencies byKind = new Latencies();
         byKind.add(LatencyKind.E2E, latencies);
         return byKind;
     }
@@ -443,8 +443,7 @@ public class ConsumerPerf implements Callable<Integer> {
     private EventFields fields(Consumption consumption, Histogram latencies) {
         EventFields fields = consumption.fields();
         if (hasLatencies(latencies)) {
-            // A consumer has no service time, but released events contain its fields with zeros.
-            Formats.fields(byKind(latencies, LatencyKind.SERVICE)).forEach(fields::with);
+            Formats.fields(byKind(latencies)).forEach(fields::with);
         }
         return fields;
     }

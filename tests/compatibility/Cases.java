@@ -147,8 +147,7 @@ final class Cases {
                 measured("perf --duration 10m --throughput 50 --reporting-interval 100" + LOAD)
                         .interruptedAt("records sent")
                         .exits(INTERRUPTED),
-                measuredOnce("perf-test --num-records 50 --throughput 500 --hdr-log {out}/perf.hlog"
-                        + " --percentiles {out}/plot.hgrm" + LOAD),
+                measuredOnce("perf-test --num-records 50 --throughput 500 --hdr-log {out}/perf.hlog" + LOAD),
                 measured("consumer-perf --topic compared --num-records 30 --group {unique}")
                         .alsoAsJson(),
                 measured("resilient-producer --topic compared-writes --count 3 --rate 100 --ledger {out}/ledger.jsonl")

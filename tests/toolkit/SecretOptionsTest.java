@@ -90,11 +90,8 @@ class SecretOptionsTest {
             return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
         }
 
-        /** The hidden options have no label. */
         List<String> samples() {
-            return name().matches("--[a-f]|--headers")
-                    ? PROPERTIES
-                    : SAMPLES.getOrDefault(argument.paramLabel(), List.of());
+            return SAMPLES.getOrDefault(argument.paramLabel(), List.of());
         }
 
         boolean isCovered() {

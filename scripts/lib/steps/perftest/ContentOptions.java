@@ -15,7 +15,7 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.util.ExitCodes.Exit;
 
-/** Declares the keys, values and headers of the records. */
+/** Declares the keys and values of the records. */
 class ContentOptions {
     @HelpLayout.Group("Record contents")
     @Option(
@@ -67,26 +67,12 @@ class ContentOptions {
             description = "The seed for random keys and values (default: 0).")
     long seed;
 
-    @Option(names = "--key-choice", hidden = true, description = "The distribution from which --keys draws the keys.")
-    KeyChoice keyChoice = KeyChoice.UNIFORM;
-
-    @Option(
-            names = "--headers",
-            arity = "1..*",
-            hidden = true,
-            description = "Add these NAME=VALUE headers to each record.")
-    List<String> headers = List.of();
-
     enum KeyDistribution {
         NONE,
         RANGE,
         RANDOM
     }
 
-    enum KeyChoice {
-        UNIFORM,
-        ZIPFIAN
-    }
 
     Generator toKeys() {
         boolean isNumeric = keyDistribution != KeyDistribution.NONE;
@@ -94,10 +80,6 @@ class ContentOptions {
         Usage.refuse(isNumeric != (keyRange != null), "Use --key-distribution and --record-key-range together.");
         Usage.refuse(keys < 0, "--keys must not be negative.");
         Usage.refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
-        if (keyChoice == KeyChoice.ZIPFIAN) {
-            Usage.refuse(keys == 0, "--key-choice needs --keys.");
-            return Generator.zipfianKeys(keys);
-        }
 
         return switch (keyDistribution) {
             case RANGE -> (index, random) -> Utils.utf8(Long.toString(index % keyRange));
@@ -126,9 +108,4 @@ class ContentOptions {
         }
     }
 
-    static Header parseHeader(String header) {
-        int equals = header.indexOf('=');
-        Usage.refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
-        return new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1)));
-    }
 }

@@ -79,7 +79,7 @@ public final class Formats {
         values.forEach((name, value) -> out.println(Phrases.fill(column + " : %s", name, plain(value))));
     }
 
-    static String plain(Object value) {
+    private static String plain(Object value) {
         return Phrases.fill(value instanceof Double ? "%.3f" : "%s", value);
     }
 

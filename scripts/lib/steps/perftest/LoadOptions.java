@@ -30,9 +30,6 @@ public class LoadOptions {
     @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
     public boolean e2e;
 
-    @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
-    int consumers = 1;
-
     @Mixin
     ContentOptions content = new ContentOptions();
 
@@ -50,9 +47,8 @@ public class LoadOptions {
             warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
         }
 
-        var headers = content.headers.stream().map(ContentOptions::parseHeader).toList();
         return new LoadSettings.Contents(
-                content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
+                content.toKeys(), content.toValues(records, resultLines), content.seed);
     }
 
     public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
@@ -60,10 +56,9 @@ public class LoadOptions {
         long transactionMs = Objects.requireNonNullElse(producer.transactionMs, LoadSettings.DEFAULT_TRANSACTION_MS);
         Usage.refuse(topics.matches(",*"), "--topic is empty.");
         Usage.requirePositive("--producers", producers);
-        Usage.requirePositive("--consumers", consumers);
         Usage.requirePositive("--transaction-duration-ms", transactionMs);
         return new LoadSettings.Workload(
-                List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
+                List.of(topics.split(",")), contents, producers, e2e, transactionMs);
     }
 
     public Optional<Path> configFile() {

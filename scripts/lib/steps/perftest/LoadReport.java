@@ -28,14 +28,12 @@ import scripts.lib.core.util.Phrases;
 /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
 final class LoadReport extends LoadEvents implements AutoCloseable {
     private static final double NOTABLE_GC_PERCENT = 1;
-    private static final int PERCENTILE_TICKS = 5;
 
     private final Output output;
     private final MeasurementOptions measurement;
     private final double throughput;
     private final Terminal terminal;
     private final OptionalInt columns;
-    private final List<String> csvColumns = new ArrayList<>();
     private final List<String> topics;
     private boolean isWarmingUp = hasWarmup;
 
@@ -93,17 +91,6 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
     @Override
     protected void emit(String type, Map<String, Object> fields) {
         output.emit(type, fields);
-        if (!measurement.csv) {
-            return;
-        }
-
-        if (csvColumns.isEmpty()) {
-            csvColumns.addAll(fields.keySet());
-            output.print("type," + String.join(",", csvColumns));
-        }
-        String label = type.equals("perf-summary") && fields.containsKey("steady") ? type + "-steady" : type;
-        var cells = csvColumns.stream().map(name -> Formats.plain(fields.getOrDefault(name, "")));
-        output.print(label + "," + cells.collect(joining(",")));
     }
 
     /** Prints the result, and returns the exit code. */
@@ -113,12 +100,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         explainOutcomes(result);
         explainLatencies(result);
 
-        List<String> fileErrors = new ArrayList<>(result.fileErrors());
-        if (measurement.percentiles != null) {
-            run.latencies()
-                    .forEach((kind, us) -> ResultFiles.tryWriting(() -> writePercentiles(kind, us))
-                            .ifPresent(fileErrors::add));
-        }
+        List<String> fileErrors = result.fileErrors();
         List<String> missed = missedObjectives(run.withoutWarmup());
         fileErrors.forEach(messages);
         missed.forEach(messages);
@@ -142,10 +124,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
             print(Formats.summaryLine(result.summary().steady(), " steady state"));
         }
         if (measurement.printMetrics) {
-            Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics());
-        }
-        if (measurement.explain) {
-            Formats.printMetrics(output.err, result.metrics());
+            Formats.printMetrics(output.json ? output.err : output.out, result.metrics());
         }
     }
 
@@ -213,22 +192,12 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
                 .toList();
     }
 
-    private void writePercentiles(LatencyKind kind, Histogram us) {
-        ResultFiles.replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
-            try (PrintStream out = new PrintStream(stream, false, UTF_8)) {
-                us.outputPercentileDistribution(out, PERCENTILE_TICKS, Latencies.MICROS_PER_MS);
-                ResultFiles.requireWritten(out);
-            }
-        });
-    }
 
     /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
     private void print(String line) {
-        if (!measurement.csv) {
             String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
             String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
             text.lines().forEach(output::print);
-        }
     }
 
     @Override

@@ -15,19 +15,19 @@ public record LoadSettings(Workload workload, Pace pace, Recording recording) {
     static final long DEFAULT_TRANSACTION_MS = 3_000;
 
     /**
-     * @param consumers how many consumers read the records back, or 0 to skip the end-to-end latency
+     * @param isReadBack whether a consumer reads the records back, to measure the end-to-end latency
      * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
      */
-    public record Workload(List<String> topics, Contents contents, int producers, int consumers, long transactionMs) {
+    public record Workload(List<String> topics, Contents contents, int producers, boolean isReadBack, long transactionMs) {
         /** Returns a workload in which one producer sends records without keys. */
         public static Workload of(String topic, int recordBytes) {
             Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
-            Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), List.of(), 0);
-            return new Workload(List.of(topic), contents, 1, 0, DEFAULT_TRANSACTION_MS);
+            Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), 0);
+            return new Workload(List.of(topic), contents, 1, false, DEFAULT_TRANSACTION_MS);
         }
     }
 
-    public record Contents(Generator keys, Generator values, List<Header> headers, long seed) {}
+    public record Contents(Generator keys, Generator values, long seed) {}
 
     /** The rate, the count and the warm-up are totals across the producers. A negative rate is unlimited. */
     public record Pace(double recordsPerSecond, long count, Duration duration, long warmup, Optional<Instant> startAt) {

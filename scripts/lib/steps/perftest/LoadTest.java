@@ -71,7 +71,7 @@ public final class LoadTest {
 
     private final long runId = new SplittableRandom().nextLong();
     private final List<Sender> senders = new ArrayList<>();
-    private final List<Reader> readers = new ArrayList<>();
+    private Optional<Reader> reader = Optional.empty();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch sending;
     private final Meter meter;
@@ -110,7 +110,7 @@ public final class LoadTest {
         long startMs = prepare();
         LoadResult.GcPauses pausesBefore = LoadResult.GcPauses.since(LoadResult.GcPauses.NONE);
         try {
-            Stream.concat(senders.stream(), readers.stream()).forEach(this::start);
+            Stream.concat(senders.stream(), reader.stream()).forEach(this::start);
             threads.shutdown();
             monitor();
         } catch (InterruptedException e) {
@@ -132,7 +132,7 @@ public final class LoadTest {
         private final Producer<byte[], byte[]> producer;
         private final String[] topics = workload.topics().toArray(String[]::new);
         private final LoadSettings.Contents contents = workload.contents();
-        private final boolean isReadBack = workload.consumers() > 0;
+        private final boolean isReadBack = workload.isReadBack();
         private final SplittableRandom random;
 
         private final Meter.Tallies tallies = isPaced
@@ -226,14 +226,12 @@ public final class LoadTest {
 
         private List<Header> headersFor(long index, long dueNanos) {
             if (!isReadBack) {
-                return contents.headers();
+                return List.of();
             }
 
             ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
             identity.putLong(runId).putLong(index).putLong(dueNanos);
-            List<Header> headers = new ArrayList<>(contents.headers());
-            headers.add(new RecordHeader(IDENTITY_HEADER, identity.array()));
-            return headers;
+            return List.of(new RecordHeader(IDENTITY_HEADER, identity.array()));
         }
 
         private void commit() {
@@ -321,16 +319,12 @@ public final class LoadTest {
         }
 
         /** Seeking is lazy, so this asks for the positions before any record is sent. */
-        void seekToEnd(int readerIndex) {
+        void seekToEnd() {
             List<TopicPartition> all = workload.topics().stream()
                     .flatMap(topic -> consumer.partitionsFor(topic).stream())
                     .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
                     .toList();
-            boolean hasTooMany = workload.consumers() > Math.max(1, all.size());
-            Usage.refuse(hasTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
-
-            IntStream own = IntStream.range(0, all.size()).filter(i -> i % workload.consumers() == readerIndex);
-            consumer.assign(own.mapToObj(all::get).toList());
+            consumer.assign(all);
             consumer.seekToEnd(consumer.assignment());
             consumer.assignment().forEach(consumer::position);
         }
@@ -405,8 +399,8 @@ public final class LoadTest {
             long startNanos = System.nanoTime() + MILLISECONDS.toNanos(leadMs);
             long startMs = System.currentTimeMillis() + leadMs;
 
-            // The readers keep the records' indexes in a BitSet.
-            long count = readers.isEmpty() ? pace.count() : Math.min(pace.count(), Integer.MAX_VALUE);
+            // The reader keeps the records' indexes in a BitSet.
+            long count = reader.isEmpty() ? pace.count() : Math.min(pace.count(), Integer.MAX_VALUE);
             schedule = new Schedule(
                     startNanos, pace.recordsPerSecond(), count, pace.duration().toNanos());
             meter.begin(startNanos);
@@ -418,7 +412,7 @@ public final class LoadTest {
         } catch (Exception e) {
             // A caller such as find-max-rate keeps running, and so would the clients.
             senders.forEach(sender -> sender.producer.close(Duration.ZERO));
-            readers.forEach(Reader::close);
+            reader.ifPresent(Reader::close);
             throw e;
         }
     }
@@ -444,9 +438,9 @@ public final class LoadTest {
                 producer.initTransactions();
             }
         }
-        for (int i = 0; i < workload.consumers(); i++) {
-            readers.add(new Reader());
-            readers.get(i).seekToEnd(i);
+        if (workload.isReadBack()) {
+            reader = Optional.of(new Reader());
+            reader.orElseThrow().seekToEnd();
         }
     }
 
@@ -518,7 +512,7 @@ public final class LoadTest {
             listener.onSilence(workload.topics(), throttling.findFirst());
         }
 
-        long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
+        long done = reader.isEmpty() ? finished : Math.min(finished, reader.orElseThrow().records + failed);
         double share = Math.max((double) finished / pace.count(), (double) elapsedNanos / schedule.lengthNanos);
         listener.onProgress(new LoadListener.Progress(elapsedNanos / 1e9, share, finished, due - done));
     }
@@ -537,7 +531,7 @@ public final class LoadTest {
         if (remainder.summary().latencies().hasValues()) {
             listener.onRemainder(remainder);
         }
-        LoadSummary summary = meter.summarize(endNanos, readers.isEmpty() ? null : readBack(), isInterrupted);
+        LoadSummary summary = meter.summarize(endNanos, reader.map(this::readBack).orElse(null), isInterrupted);
 
         // The records' timestamps come from the wall clock, which may have been set back during the run.
         long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds() * 1000) + 1);
@@ -554,25 +548,22 @@ public final class LoadTest {
         return new LoadResult(summary, errors, metrics, pauses, wasSaturated, fileErrors);
     }
 
-    private LoadSummary.ReadBack readBack() {
-        long lastNanos = readers.stream().mapToLong(r -> r.lastReadNanos).reduce(0, Math::max);
+    private LoadSummary.ReadBack readBack(Reader finished) {
+        long lastNanos = Math.max(0, finished.lastReadNanos);
         double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
-        long records = sumOfReaders(r -> r.records);
-        double mbPerSec = sumOfReaders(r -> r.bytes) / LoadSummary.BYTES_PER_MB / seconds;
+        long records = finished.records;
+        double mbPerSec = finished.bytes / LoadSummary.BYTES_PER_MB / seconds;
         return new LoadSummary.ReadBack(
-                records, records / seconds, mbPerSec, countUnread(), sumOfReaders(r -> r.duplicates));
+                records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
     }
 
     private int countUnread() {
         BitSet unread = new BitSet();
         senders.forEach(sender -> unread.or(sender.acknowledged));
-        readers.forEach(reader -> reader.removeSeen(unread));
+        reader.ifPresent(consumer -> consumer.removeSeen(unread));
         return unread.cardinality();
     }
 
-    private long sumOfReaders(ToLongFunction<Reader> figure) {
-        return readers.stream().mapToLong(figure).sum();
-    }
 
     /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
     private record Schedule(long startNanos, double rate, long count, long lengthNanos) {

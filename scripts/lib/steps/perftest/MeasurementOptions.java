@@ -53,33 +53,10 @@ class MeasurementOptions {
                     + " for lost records.")
     File ledger;
 
-    // These three options are superseded by --json, --print-metrics and merge-latency.
-    @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
-    boolean csv;
-
-    @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
-    boolean explain;
-
-    @Option(
-            names = "--percentiles",
-            hidden = true,
-            description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
-    Path percentiles;
-
-    LoadSettings.Recording toRecording() throws IOException {
+    LoadSettings.Recording toRecording() {
         Usage.requirePositive("--reporting-interval", intervalMs);
-        if (percentiles != null) {
-            for (LatencyKind kind : LatencyKind.values()) {
-                ResultFiles.requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
-            }
-        }
         var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
         return new LoadSettings.Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
     }
 
-    /** If the service time goes to x.hgrm, the response time goes to x.response.hgrm. */
-    Path percentilesFile(LatencyKind kind) {
-        String tagged = percentiles.getFileName().toString().replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
-        return kind == LatencyKind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
-    }
 }

@@ -122,12 +122,11 @@ public class PerfTestCommand implements Callable<Integer> {
         }
     }
 
-    LoadSettings settings(Consumer<String> warnings) throws IOException {
+    LoadSettings settings(Consumer<String> warnings) {
         Usage.requirePositive("--num-records", numRecords);
         Usage.refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
         LoadOptions.checkRateAndTimeout(throughput, connection.timeout);
         Usage.refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
-        Usage.refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
 
         long count = numRecords == null ? Long.MAX_VALUE : numRecords;
         long warmup = measurement.warmupRecords;
@@ -145,7 +144,7 @@ public class PerfTestCommand implements Callable<Integer> {
         }
 
         LoadSettings.Recording recording = measurement.toRecording();
-        LoadSettings.Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
+        LoadSettings.Contents contents = load.toContents(count, warnings, output::print);
         Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
         LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
         return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);

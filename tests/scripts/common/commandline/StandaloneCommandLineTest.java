@@ -116,7 +116,6 @@ class StandaloneCommandLineTest {
         "--num-records=0, --num-records=1",
         "--throughput=0, --throughput=1",
         "--producers=0, --producers=1",
-        "--consumers=0, --consumers=1",
         "--keys=-1, --keys=1",
         "--reporting-interval=0, --reporting-interval=1",
         "--transaction-duration-ms=0, --transaction-duration-ms=1",
@@ -174,7 +173,7 @@ class StandaloneCommandLineTest {
                 "resilient-producer --command-property linger.ms=1 retries=1 --rate 1 --command-property batch.size=1",
                 PERF + " --throughput 1,000 --keys 1k --warmup-records 1e0 --record-size 16KiB",
                 PERF + " --record-key-range 1k --record-size 100-2000:9,10KiB:1 --key-distribution RANGE",
-                PERF + " --slo p99=1s,throughput=1 --headers a=1 b=2 --slo max=1s --headers c=3"
+                PERF + " --slo p99=1s,throughput=1 --slo max=1s"
             })
     void aValidLineIsAccepted(String line) {
         assertAccepted(line);
@@ -252,8 +251,6 @@ class StandaloneCommandLineTest {
         --key-distribution range                                   | --key-distribution --record-key-range
         --key-distribution range --record-key-range 0              | --record-key-range
         --key-distribution range --record-key-range 5 --keys 5     | --keys --key-distribution
-        --key-choice zipfian                                       | --key-choice --keys
-        --csv --json                                               | --csv --json
         --start-at 2000-01-01T00:00Z                               | --start-at
         --start-at noon                                            | --start-at
         --topic a,b --ledger {dir}/new                             | --ledger --topic
@@ -265,9 +262,6 @@ class StandaloneCommandLineTest {
         --producer.config {dir}/absent                             | absent
         --hdr-log {dir}/notes                                      | --hdr-log
         --ledger {dir}/notes                                       | --ledger
-        --percentiles {dir}/absent/plot                            | --percentiles
-        --headers nameless -b {brokers}                            | nameless
-        --e2e --consumers 4 --command-property acks=1 -b {brokers} | --consumers
         """)
     void perfRejectsInvalidOptions(String options, String names) {
         assertRejected(PERF + " " + options, names);

@@ -57,18 +57,13 @@ class StandaloneEffectsTest {
         Path payloads = Files.writeString(directory.resolve("payloads"), "a;b");
 
         perf(
-                        "--keys 100 --key-choice zipfian --headers x=1 y=2=3 --payload-delimiter ; --payload-file",
+                        "--keys 2 --payload-delimiter ; --payload-file",
                         payloads.toString())
                 .exits(Cli.OK);
 
         assertEquals(
                 Set.of("a", "b"), SENT.stream().map(sent -> text(sent.value())).collect(Collectors.toSet()));
-        assertTrue(Collections.frequency(keys(), "key-0") > SENT.size() / 10, keys().toString());
-        assertEquals(
-                List.of("x:1", "y:2=3"),
-                Stream.of(SENT.get(0).headers().toArray())
-                        .map(header -> header.key() + ":" + text(header.value()))
-                        .toList());
+        assertEquals(Set.of("key-0", "key-1"), Set.copyOf(keys()));
     }
 
     @Test
@@ -85,17 +80,6 @@ class StandaloneEffectsTest {
         assertNotEquals(defaultKeys, keys());
     }
 
-    @Test
-    void perfPrintsCsvOnStdoutAndMetricsOnStderr() {
-        Run run = perf("--record-size 9 --csv --explain").exits(Cli.OK);
-
-        List<String> rows = run.out().lines().toList();
-        List<String> columns = List.of(rows.get(0).split(","));
-        String[] summary = rows.get(rows.size() - 1).split(",", -1);
-        assertEquals("perf-summary", summary[columns.indexOf("type")]);
-        assertEquals("200", summary[columns.indexOf("records")]);
-        assertTrue(run.err().contains("batch-size-avg"), run.err());
-    }
 
     @Test
     void perfWaitsForItsStartTime() throws Exception {

@@ -143,7 +143,7 @@ class PerfBrokerTest {
         TestCluster.Run run = TestCluster.run(
                 PerfTest::run,
                 ("--topic e2e --num-records 1500 --throughput 1000 --record-size 100 --e2e"
-                                + " --producers 2 --consumers 2 --json --slo throughput=1,e2e-max=600s")
+                                + " --producers 2 --json --slo throughput=1,e2e-max=600s")
                         .split(" "));
         assertEquals(0, run.code(), run.toString());
         for (String told : List.of("\nresponse ", "\ne2e "))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Tests which records perf sends, and the options of earlier releases. No cluster. */
+/** Tests which records perf sends, and when it starts. No cluster. */
 class PerfRecordsTest {
     private static final String LOAD = "--num-records 200 --throughput -1 ";
 
@@ -53,12 +53,9 @@ class PerfRecordsTest {
     }
 
     @Test
-    void keysOfEarlierReleases() {
+    void keysAreDrawnFromTheGivenNumber() {
         assertEquals(Set.of("-"), Set.copyOf(keys("--keys 0")));
         assertEquals(Set.of("key-0", "key-1"), Set.copyOf(keys("--keys 2")));
-        List<String> zipfian = keys("--keys 100 --key-choice zipfian");
-        assertTrue(Collections.frequency(zipfian, "key-0") > 20, "one in five: " + zipfian);
-        assertTrue(Set.copyOf(zipfian).size() > 20, zipfian.toString());
     }
 
     private static Map<Integer, Long> sizes(String sizes) {
@@ -99,21 +96,15 @@ class PerfRecordsTest {
     }
 
     @Test
-    void severalTopicsTakeTurnsAndEachRecordHasTheHeaders() {
-        List<ProducerRecord<byte[], byte[]>> records = send("--topic a,b --record-size 9 --headers x=1 y=2=3");
+    void severalTopicsTakeTurns() {
+        List<ProducerRecord<byte[], byte[]>> records = send("--topic a,b --record-size 9");
         assertEquals(
                 List.of("a", "b", "a"),
                 records.stream().limit(3).map(ProducerRecord::topic).toList());
-        String headers = Stream.of(records.get(199).headers().toArray())
-                .map(header -> header.key() + ":" + new String(header.value(), StandardCharsets.UTF_8))
-                .collect(Collectors.joining(" "));
-        assertEquals("x:1 y:2=3", headers);
     }
 
     @Test
-    void outputsOfEarlierReleases() throws Exception {
-        Path plot = Files.createSymbolicLink(temp.resolve("plot.hgrm"), temp.resolve("linked.hgrm"));
-
+    void theStartTimeMustBeInTheFutureAndIsAwaited() {
         // Perf rejects a start time that passes before it has connected, so a busy machine gets a later one.
         Duration lead = Duration.ofMillis(450);
         Instant start;
@@ -121,16 +112,11 @@ class PerfRecordsTest {
         do {
             lead = lead.multipliedBy(2);
             start = Instant.now().plus(lead);
-            run = run("--topic t --record-size 9 --csv --explain --start-at " + start + " --percentiles " + plot);
+            run = run("--topic t --record-size 9 --start-at " + start);
         } while (run.code() == Cli.USAGE && Instant.now().isAfter(start));
 
         assertEquals(0, run.code(), run.toString());
         assertFalse(Instant.now().isBefore(start));
-        List<String> rows = run.out().lines().toList();
-        assertTrue(rows.get(0).startsWith("type,records,recordsPerSec,mbPerSec,failed,avgMs,p50Ms,"), run.out());
-        assertTrue(rows.get(rows.size() - 1).startsWith("perf-summary,200,"), run.out());
-        assertEquals(rows.get(0).split(",").length, rows.get(1).split(",").length);
-        assertTrue(Files.readString(temp.resolve("linked.hgrm")).contains("Percentile"), "it is not written");
         assertEquals(
                 2, run("--topic t --record-size 9 --start-at 2026-01-01T00:00Z").code(), "has passed");
         TestCluster.Run local = run("--topic t --record-size 9 --start-at 2026-01-01T00:00"); // without a time zone

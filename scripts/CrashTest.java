@@ -34,7 +34,7 @@ import scripts.crashtest.run.OutDirectory;
 import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.FormerOptions;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NamedCluster;
@@ -50,7 +50,7 @@ import scripts.lib.options.checks.JUnitOption;
 /** Tests an unmodified application. See docs/guides/test-your-application.md. */
 @Command(
         name = "crash-test",
-        modelTransformer = FormerOptions.OwnCluster.class,
+        modelTransformer = WithoutConnection.OwnCluster.class,
         customSynopsis = "crash-test [--input TOPIC] [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test -- python3 relay.py",
@@ -141,7 +141,7 @@ public class CrashTest implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        for (String option : List.of("--bootstrap-server", "--command-config")) {
+        for (String option : WithoutConnection.OwnCluster.REJECTED_OPTIONS) {
             if (common.spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new Cli.Exit(Cli.USAGE, "crash-test always starts its own cluster. Remove " + option + ".");
             }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LatencyFile;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.FormerOptions;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
@@ -41,7 +41,7 @@ import scripts.lib.core.connection.Failures;
  * <pre>merge-latency a.hlog b.hlog c.hlog</pre>
  */
 @Command(
-        modelTransformer = FormerOptions.class,
+        modelTransformer = WithoutConnection.class,
         name = "merge-latency",
         header = {"./jbang merge-latency a.hlog b.hlog", "./jbang merge-latency a.hlog b.hlog --percentiles total.hgrm"
         },

@@ -24,7 +24,7 @@ import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageSummary;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.FormerOptions;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
@@ -46,7 +46,7 @@ import scripts.lib.core.events.EventReader;
  * cat a.jsonl b.jsonl | outages --json</pre>
  */
 @Command(
-        modelTransformer = FormerOptions.class,
+        modelTransformer = WithoutConnection.class,
         name = "outages",
         header = {"./jbang outages runs/20261123-142300", "./jbang outages events.jsonl --all-partitions"},
         description = "Shows how long each fault stalled the producer and the consumers, and splits each stall into"

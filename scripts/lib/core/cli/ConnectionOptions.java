@@ -35,7 +35,7 @@ public class ConnectionOptions {
             converter = Addresses.class,
             description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
             defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-    public String bootstrapServer;
+    public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
     @Option(
             names = "--command-config",

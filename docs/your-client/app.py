@@ -1,1 +1,0 @@
-../../examples/your-client/app.py

@@ -80,12 +80,6 @@ public class CrashTest implements Callable<Integer> {
             description = "The seed that selects the schedules for --explore (default: a random seed).")
     Long seed;
 
-    @HelpLayout.Group("Random fault schedules")
-    @Option(
-            names = "--with-calls",
-            description = "Add the faults at each call to the schedules of --seed. Without --seed, they are included.")
-    boolean includesCalls;
-
     @HelpLayout.Group("Cluster options")
     @Option(names = "--keep", description = "Leave the cluster running, so that you can inspect the topics.")
     boolean keep;
@@ -148,7 +142,6 @@ public class CrashTest implements Callable<Integer> {
         }
 
         explore.validate(common.spec.commandLine().getParseResult(), "--seed");
-        explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
         if (replaces) {
             Cli.require(out != null, "--replace needs --out DIR.");
             OutDirectory.requireOutside(out, options.sourceFiles());
@@ -162,7 +155,7 @@ public class CrashTest implements Callable<Integer> {
         if (explore.isRequested()) {
             var setup = new Exploration.Setup(explore, Optional.ofNullable(seed), out, DataDirs.defaultDataDir(), "en");
             var trials = new CrashTrials(
-                    CrashTest::runTrial, common, options, outDirectory(), includesCalls || seed == null);
+                    CrashTest::runTrial, common, options, outDirectory());
             return new Exploration(setup, junit, trials).run();
         }
         return runOnce(Optional.empty());

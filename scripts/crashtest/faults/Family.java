@@ -25,9 +25,8 @@ public interface Family {
 
     /**
      * @param canScale false if the application may not support a further instance
-     * @param includesCalls true to add the faults at each call, which changes the schedules of a seed
      */
-    record RandomScope(boolean writesToKafka, boolean canScale, List<String> dependencies, boolean includesCalls) {}
+    record RandomScope(boolean writesToKafka, boolean canScale, List<String> dependencies) {}
 
     /** Returns the faults that a scenario can name. */
     List<? extends Fault> faults();

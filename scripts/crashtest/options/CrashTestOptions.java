@@ -88,7 +88,6 @@ public final class CrashTestOptions {
             "--explore",
             "--schedules",
             "--seed",
-            "--with-calls",
             "--out",
             "--replace",
             "--events",

@@ -29,19 +29,13 @@ import scripts.lib.experiments.explore.Trials;
 public final class CrashTrials extends Trials {
     private final CrashTestOptions options;
     private final Optional<OutDirectory> out;
-    private final boolean includesCalls;
 
-    /**
-     * Throws {@link Cli.Exit} if the options are invalid.
-     *
-     * @param includesCalls false to keep the schedules that a seed had in earlier releases
-     */
+    /** Throws {@link Cli.Exit} if the options are invalid. */
     public CrashTrials(
             Runner crashTest,
             Cli.Common common,
             CrashTestOptions options,
-            Optional<OutDirectory> out,
-            boolean includesCalls)
+            Optional<OutDirectory> out)
             throws Exception {
         super(
                 crashTest,
@@ -51,9 +45,7 @@ public final class CrashTrials extends Trials {
                         "explore.app",
                         "explore.app-result",
                         "explore.app-summary",
-                        "explore.app-pass",
-                        includesCalls ? "explore.app-seed-with-calls" : "explore.seed"));
-        this.includesCalls = includesCalls;
+                        "explore.app-pass"));
         this.options = options;
         this.out = out;
     }
@@ -83,8 +75,7 @@ public final class CrashTrials extends Trials {
                 Families.randomFaults(new Family.RandomScope(
                         !options.outputs.isEmpty(),
                         options.instances > 1 && options.instances < RunPlan.MAX_INSTANCES,
-                        options.services.toServers().dependencies(),
-                        includesCalls)));
+                        options.services.toServers().dependencies())));
     }
 
     @Override

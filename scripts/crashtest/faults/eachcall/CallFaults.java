@@ -79,7 +79,6 @@ public final class CallFaults implements Family {
     @Override
     public List<FaultKind> randomFaults(RandomScope scope) {
         return Stream.of(CallFault.values())
-                .filter(fault -> scope.includesCalls())
                 .filter(fault -> scope.canScale() || !fault.movesPartitions())
                 .filter(fault -> !scope.dependencies().isEmpty() || fault != CallFault.OVERTAKEN)
                 .map(fault -> FaultKind.of(

@@ -198,7 +198,7 @@ final class ExploreReport {
                     .collect(Collectors.joining(", "));
             print("explore.coverage", faults);
         }
-        print(texts.seed(), seed);
+        print("explore.seed", seed);
     }
 
     private void printFailure() {

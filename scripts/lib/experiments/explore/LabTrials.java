@@ -34,8 +34,7 @@ public final class LabTrials extends Trials {
                         includesUnsafe ? "explore.unsafe" : "explore.safe",
                         "explore.result",
                         "explore.summary",
-                        "explore.pass",
-                        "explore.seed"));
+                        "explore.pass"));
         this.includesUnsafe = includesUnsafe;
 
         // These calls reject a misspelled program before the cluster starts.

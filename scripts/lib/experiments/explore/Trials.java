@@ -25,7 +25,7 @@ public abstract class Trials {
     }
 
     /** The keys of the messages that depend on the command. */
-    public record Texts(String opening, String result, String summary, String pass, String seed) {}
+    public record Texts(String opening, String result, String summary, String pass) {}
 
     protected final Cli.Common common;
     protected final ClusterSettings cluster;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,7 +86,7 @@ class CrashTestServicesTest {
                     Set.copyOf(Files.readAllLines(rows)).size());
             assertEquals(
                     List.of("api: GET /orders/* once", "Kafka: commit duplicated"),
-                    run.verdict().objects("crashPoints").stream()
+                    CrashCells.of(run.verdict()).stream()
                             .map(point -> point.text("target") + ": " + point.text("call") + " " + point.text("result"))
                             .toList());
             assertTrue(run.text().contains("lost by a temporary error at call 1 (api: GET /orders/*)."), run.text());

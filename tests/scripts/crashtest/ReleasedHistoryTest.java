@@ -2,6 +2,7 @@ package scripts.crashtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import support.CrashCells;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.net.URI;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,14 +105,14 @@ class ReleasedHistoryTest {
 
         assertEquals(stored.text("verdict"), judged.text("verdict"));
         assertEquals(stored.list("firstLost"), judged.list("firstLost"));
-        assertEquals(stored.list("crashPoints"), judged.list("crashPoints"));
+        assertEquals(describe(stored.objects("crashPoints")), describe(CrashCells.of(judged)));
         assertEquals(countsOfRows(stored), countsOfRows(judged));
         for (String count : List.of("input", "lost", "duplicated", "wrong")) {
             assertEquals(stored.whole(count), judged.whole(count), count);
         }
 
-        // Release 7785764 didn't store a table of calls.
-        if (!run.startsWith(RELEASE)) {
+        // A run that tested only crashes stored no table of calls.
+        if (stored.has("calls")) {
             assertEquals(stored.list("calls"), judged.list("calls"));
         }
     }
@@ -138,6 +140,14 @@ class ReleasedHistoryTest {
                         ResultBuilder.from(Families.judge(HistoryFile.read(run, Families.CODEC))))
                 .asMap();
         return new Event(JSON.std.mapFrom(JSON.std.asString(fields)));
+    }
+
+    private static List<List<Object>> describe(List<Event> crashes) {
+        return crashes.stream()
+                .map(crash -> Stream.of("target", "call", "id", "result", "copies", "marks")
+                        .<Object>map(crash::value)
+                        .toList())
+                .toList();
     }
 
     private static List<String> countsOfRows(Event verdict) {

@@ -19,7 +19,10 @@ import scripts.lib.core.util.Guarantee;
 /** Shows what became of the record in each cell. */
 record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
     private static final String FIELD = "calls";
+
+    /** Stored runs that tested only crashes may have this list instead, with one cell in each row. */
     private static final String CRASH_FIELD = "crashPoints";
+
     private static final int TERMINAL_WIDTH = 100;
     private static final int COLUMN_GAP = 2;
     private static final int KEPT_START = 14;
@@ -81,31 +84,9 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
 
     @Override
     public void addTo(EventFields json) {
-        if (!crashes().isEmpty()) {
-            json.with(
-                    CRASH_FIELD, crashes().stream().map(CallTable::crashToJson).toList());
-        }
-        if (!hasOnlyCrashes()) {
+        if (!rows.isEmpty()) {
             json.with(FIELD, rows.stream().map(CallTable::toJson).toList());
         }
-    }
-
-    private static EventFields crashToJson(Row row) {
-        Cell crash = row.cell(CallFault.CRASH).orElseThrow();
-        return withMarks(
-                crash,
-                new EventFields()
-                        .with("target", row.target)
-                        .with("call", row.call)
-                        .with("id", crash.id.orElseThrow())
-                        .with("result", EnumWords.of(crash.fate))
-                        .with("copies", crash.copies));
-    }
-
-    private static EventFields withMarks(Cell cell, EventFields json) {
-        return cell.marks.isEmpty()
-                ? json
-                : json.with("marks", cell.marks.stream().map(EnumWords::of).toList());
     }
 
     private static EventFields toJson(Row row) {
@@ -121,7 +102,10 @@ record CallTable(List<Row> rows, Guarantee guarantee) implements Section {
                 new EventFields().with("fault", EnumWords.of(cell.fault)).with("result", EnumWords.of(cell.fate));
         cell.id.ifPresent(id -> json.with("id", id).with("copies", cell.copies));
         cell.gap.ifPresent(gap -> json.with("gap", EnumWords.of(gap)));
-        return withMarks(cell, json);
+        if (!cell.marks.isEmpty()) {
+            json.with("marks", cell.marks.stream().map(EnumWords::of).toList());
+        }
+        return json;
     }
 
     /** Returns the rows at which a crash was tried. */

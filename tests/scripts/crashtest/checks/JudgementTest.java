@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -495,7 +496,7 @@ class JudgementTest {
 
         assertEquals(
                 List.of("once", "lost", "duplicated", "not-reached"),
-                verdict.objects("crashPoints").stream()
+                CrashCells.of(verdict).stream()
                         .map(point -> point.text("result"))
                         .toList());
         assertSays(verdict, "causes", "ID c was lost by a crash before call 2 (Kafka: write to out).");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -221,7 +222,7 @@ class OutputRolesTest {
 
         Event verdict = run.apply("out").against(run.apply("alerts")).judge();
 
-        assertEquals("lost", verdict.objects("crashPoints").get(0).text("result"));
+        assertEquals("lost", CrashCells.of(verdict).get(0).text("result"));
     }
 
     @Test

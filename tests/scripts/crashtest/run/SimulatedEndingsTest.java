@@ -3,6 +3,7 @@ package scripts.crashtest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +43,7 @@ class SimulatedEndingsTest {
         assertEquals(1, verdict.whole("lost"));
         assertEquals(
                 List.of("lost", "once"),
-                verdict.objects("crashPoints").stream()
+                CrashCells.of(verdict).stream()
                         .map(point -> point.text("result"))
                         .toList());
     }

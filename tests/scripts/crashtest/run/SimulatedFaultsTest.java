@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -87,7 +88,7 @@ class SimulatedFaultsTest {
 
         Event verdict = Simulation.of(design, "crash app at each call").verdict();
 
-        assertEquals(List.of(results.split(" ")), column(verdict, "crashPoints", "result"));
+        assertEquals(List.of(results.split(" ")), CrashCells.of(verdict).stream().map(cell -> cell.text("result")).toList());
     }
 
     @Test

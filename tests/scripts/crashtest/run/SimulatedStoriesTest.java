@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import support.CrashCells;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +141,7 @@ class SimulatedStoriesTest {
         assertEquals(result, verdict.text("verdict"), verdict.toString());
         assertEquals(lost, verdict.whole("lost"));
         assertEquals(rows, verdict.objects("faults").size());
-        assertEquals(lost == 0 ? 3 : 1, verdict.objects("crashPoints").size(), "the likeliest cell comes first");
+        assertEquals(lost == 0 ? 3 : 1, CrashCells.of(verdict).size(), "the likeliest cell comes first");
     }
 
     @Test

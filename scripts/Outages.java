@@ -149,9 +149,6 @@ public class Outages implements Callable<Integer> {
 
         OutageTable.Gaps gaps = allPartitions ? OutageTable.Gaps.ALL_PARTITIONS : OutageTable.Gaps.LONGEST;
         OutageTable table = new OutageTable(findings, gaps);
-        if (width != TerminalWidth.NO_LIMIT) {
-            table = table.withFullPhaseNames();
-        }
         return markdown ? table.markdown() : table.text(width);
     }
 }

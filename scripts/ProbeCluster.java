@@ -76,9 +76,8 @@ public class ProbeCluster implements Callable<Integer> {
     @Option(
             names = "--lang",
             paramLabel = "en|ru",
-            description = "Explain the results in this language. By default, a terminal gets English, and a pipe"
-                    + " or a notebook gets short texts that never change.")
-    String language;
+            description = "Explain the results in this language (default: en).")
+    String language = "en";
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -96,16 +95,14 @@ public class ProbeCluster implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (checkTimeout.toMillis() < 100) throw new Cli.Exit(2, "--check-timeout must be at least 100ms.");
-        String tableLanguage = Objects.requireNonNullElse(language, "en");
-        Messages.requireLanguage(tableLanguage);
+        Messages.requireLanguage(language);
 
         common.nameCluster(common.client());
         Probe probe = probe();
         List<ProbeAnswer> answers = probe.run();
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
-            boolean isForPeople = language != null || width != TerminalWidth.NO_LIMIT;
-            List<String> table = isForPeople ? ProbeTable.lines(answers, tableLanguage) : ProbeTable.lines(answers);
+            List<String> table = ProbeTable.lines(answers, language);
             table.forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();

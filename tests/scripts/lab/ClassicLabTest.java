@@ -72,7 +72,7 @@ class ClassicLabTest {
 
         assertTrue(printed.matches("(?s).* Killed kafka0\\d \\(SIGKILL\\) at \\d{4}-\\S+\\.\n.*"), printed);
         assertTrue(
-                printed.lines().anyMatch(line -> line.matches("#  FAULT +AT +CONTROLLER +LEADERS, ISR .*")), printed);
+                printed.lines().anyMatch(line -> line.matches("#  FAULT +AT +CONTROLLER +LEADER AND ISR .*")), printed);
     }
 
     @Test
@@ -126,7 +126,7 @@ class ClassicLabTest {
                 "on any node: metadata quorum, ")) {
             assertTrue(notebook.contains(text), text + " in " + notebook);
         }
-        assertTrue(lab.run().out().contains(" in fact silent"), "A pipe must get the released table.");
+        assertTrue(lab.run().out().contains("The metadata lists brokers "), "A pipe must get the probe's table.");
     }
 
     @Test

@@ -33,8 +33,6 @@ public final class OutageTable {
     private final Gaps gaps;
     private final Messages words;
 
-    private boolean hasStableHeadings = true;
-
     public OutageTable(OutageFindings findings, Gaps gaps, Messages words) {
         this.findings = findings;
         this.gaps = gaps;
@@ -45,14 +43,9 @@ public final class OutageTable {
         this(findings, gaps, Outage.ENGLISH);
     }
 
-    /** Names the phases as the HTML report does. Piped tables can't do so, because programs may read their headings. */
-    public OutageTable withFullPhaseNames() {
-        hasStableHeadings = false;
-        return this;
-    }
 
     private String heading(Gap.Phase phase) {
-        return words.text(hasStableHeadings ? "column." + phase : "phase." + phase);
+        return words.text("phase." + phase);
     }
 
     public String text() {

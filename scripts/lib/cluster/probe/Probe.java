@@ -214,7 +214,7 @@ public class Probe {
         String key = metadata.topicsDescribed ? "table.cannot-create" : "table.not-described";
         ProbeDetail why = topic == null
                 ? ProbeDetail.Simple.NO_OWN_TOPIC
-                : ProbeDetail.of(absence() + ", and none can be created", key, topic);
+                : ProbeDetail.of(key, topic);
         return Stream.of("produce acks=0", "produce acks=1", "produce acks=all", "read committed")
                 .map(question -> ProbeClients.notAsked(question, why))
                 .toList();
@@ -222,8 +222,7 @@ public class Probe {
 
     /** Returns why the topic that was named cannot be used. */
     private String absence() {
-        return metadata.absence(new ProbeDetail.Verbatim("there is no topic " + topic))
-                .stableText();
+        return metadata.topicsDescribed ? "there is no topic " + topic : "the cluster did not describe its topics";
     }
 
     private ProbeDetail create(Admin admin) throws Exception {
@@ -309,7 +308,7 @@ public class Probe {
         ProbeDetail why = metadata.hasController
                 ? ProbeCoordinators.noTopicYet(internal)
                 : ProbeDetail.of(
-                        internal + " does not exist, and would be made later", "table.would-create-later", internal);
+                        "table.would-create-later", internal);
         return ProbeClients.notAsked(question, metadata.absence(why));
     }
 

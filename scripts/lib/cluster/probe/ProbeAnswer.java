@@ -72,7 +72,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
     }
 
     public String detail() {
-        return result.detail.stableText();
+        return result.detail.describe(ProbeDetail.ENGLISH);
     }
 
     /** Returns whether a record was acknowledged that no consumer may see yet. */

@@ -33,7 +33,6 @@ final class ProbeCoordinators {
     /** Returns why a question is not asked that would create an internal topic. */
     static ProbeDetail noTopicYet(String internal) {
         return ProbeDetail.of(
-                "the cluster had none yet: asking makes the internal topic " + internal + " (--all)",
                 "table.would-create",
                 internal);
     }

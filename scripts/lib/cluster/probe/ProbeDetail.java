@@ -1,3 +1,5 @@
+//RESOURCES probe-messages*.properties
+
 package scripts.lib.cluster.probe;
 
 import java.util.Collection;
@@ -7,9 +9,7 @@ import scripts.lib.core.cli.Messages;
 
 /** What one of the probe's checks has observed. */
 public sealed interface ProbeDetail {
-
-    /** Returns the text for events and piped tables. Programs may depend on it, so it must not change. */
-    String stableText();
+    Messages ENGLISH = Messages.of("en", "probe-messages");
 
     String describe(Messages messages);
 
@@ -17,12 +17,11 @@ public sealed interface ProbeDetail {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
-    /** Pairs a stable text with the message that says the same to a reader. */
-    static ProbeDetail of(String stableText, String key, Object... arguments) {
-        return new Translated(stableText, key, List.of(arguments));
+    static ProbeDetail of(String key, Object... arguments) {
+        return new Translated(key, List.of(arguments));
     }
 
-    record Translated(String stableText, String key, List<Object> arguments) implements ProbeDetail {
+    record Translated(String key, List<Object> arguments) implements ProbeDetail {
         @Override
         public String describe(Messages messages) {
             return messages.text(key, arguments.toArray());
@@ -30,40 +29,33 @@ public sealed interface ProbeDetail {
     }
 
     /** A text that has no translation, such as a broker's error message. */
-    record Verbatim(String stableText) implements ProbeDetail {
+    record Verbatim(String text) implements ProbeDetail {
         @Override
         public String describe(Messages messages) {
-            return stableText;
+            return text;
         }
     }
 
     /** An observation without figures. */
     enum Simple implements ProbeDetail {
-        NONE("", ""),
-        NO_RESPONSE("no answer", "table.no-response"),
-        VALIDATED("validated only", "table.validated"),
-        CREATED("and deleted at the end", "table.deleted"),
-        SENT("sent; nothing is confirmed", "table.sent"),
-        NO_TOPIC("there is no topic", "table.no-topic"),
-        NO_OWN_TOPIC("no topic of its own could be created; --topic names one", "table.no-own-topic"),
-        NOT_DESCRIBED("the cluster did not describe its topics", "table.not-described"),
-        ELECTED("after an election", "table.elected"),
-        READ("up to the high watermark", "table.read"),
-        COMMITTED("one record, committed", "table.committed"),
-        COMMITTED_EMPTY("an empty one", "table.empty"),
-        RESPONDS("answers; whether it can commit, --all asks", "table.responds");
+        NONE(""),
+        NO_RESPONSE("table.no-response"),
+        VALIDATED("table.validated"),
+        CREATED("table.deleted"),
+        SENT("table.sent"),
+        NO_TOPIC("table.no-topic"),
+        NO_OWN_TOPIC("table.no-own-topic"),
+        NOT_DESCRIBED("table.not-described"),
+        ELECTED("table.elected"),
+        READ("table.read"),
+        COMMITTED("table.committed"),
+        COMMITTED_EMPTY("table.empty"),
+        RESPONDS("table.responds");
 
-        private final String stableText;
         private final String key;
 
-        Simple(String stableText, String key) {
-            this.stableText = stableText;
+        Simple(String key) {
             this.key = key;
-        }
-
-        @Override
-        public String stableText() {
-            return stableText;
         }
 
         @Override
@@ -74,12 +66,6 @@ public sealed interface ProbeDetail {
 
     /** The brokers in the metadata, and the ones among them that don't respond. */
     record Brokers(List<Integer> listed, List<Integer> silent) implements ProbeDetail {
-        @Override
-        public String stableText() {
-            String dead = silent.isEmpty() ? "" : "; of these " + commas(silent) + " in fact silent";
-            return "brokers " + commas(listed) + dead;
-        }
-
         @Override
         public String describe(Messages messages) {
             String brokers = messages.text("table.brokers", commas(listed), listed.size());
@@ -98,13 +84,6 @@ public sealed interface ProbeDetail {
     record Replicas(int describedTopics, int topics, int inSync, int replicas, long onSilentNodes, boolean isStale)
             implements ProbeDetail {
         @Override
-        public String stableText() {
-            return topicCount() + " topics, in-sync replicas " + inSync + " of " + replicas
-                    + (onSilentNodes == 0 ? "" : "; of these " + onSilentNodes + " on silent nodes")
-                    + (isStale ? ": frozen metadata" : "");
-        }
-
-        @Override
         public String describe(Messages messages) {
             return messages.text("table.replicas", describedTopics, inSync, replicas)
                     + (onSilentNodes == 0 ? "" : " " + messages.text("table.silent-replicas", onSilentNodes))
@@ -112,19 +91,10 @@ public sealed interface ProbeDetail {
                     + (describedTopics < topics ? " " + messages.text("table.more-topics", topics) : "");
         }
 
-        private String topicCount() {
-            return (describedTopics < topics ? describedTopics + " of " : "") + topics;
-        }
     }
 
     /** The active controller, and the number of voters that are in contact with it. */
     record Quorum(int leader, long epoch, long followers, int voters) implements ProbeDetail {
-        @Override
-        public String stableText() {
-            return "active controller " + leader + ", epoch " + epoch + ", " + followers + " of " + voters
-                    + " voters follow";
-        }
-
         @Override
         public String describe(Messages messages) {
             return messages.text("table.quorum", leader, epoch, followers, voters);
@@ -134,11 +104,6 @@ public sealed interface ProbeDetail {
     /** The probe has joined a group, and has committed an offset. */
     record Joined(int partitions) implements ProbeDetail {
         @Override
-        public String stableText() {
-            return "joined, " + partitions + " partitions assigned, committed";
-        }
-
-        @Override
         public String describe(Messages messages) {
             return messages.text("table.joined", partitions);
         }
@@ -146,12 +111,6 @@ public sealed interface ProbeDetail {
 
     /** A record has been acknowledged with acks=1, but is above the high watermark. */
     record Invisible(long offset, long highWatermark) implements ProbeDetail {
-        @Override
-        public String stableText() {
-            return "the record acknowledged with acks=1 is above it (offset " + offset + ", high watermark "
-                    + highWatermark + "): acknowledged and invisible";
-        }
-
         @Override
         public String describe(Messages messages) {
             return messages.text("table.invisible", offset, highWatermark);
@@ -161,17 +120,9 @@ public sealed interface ProbeDetail {
     /** A request has failed with this exception. */
     record Failure(String exception, String message) implements ProbeDetail {
         @Override
-        public String stableText() {
-            return "with " + reason();
-        }
-
-        @Override
         public String describe(Messages messages) {
-            return reason();
-        }
-
-        private String reason() {
             return message.isEmpty() ? exception : exception + ": " + message;
         }
+
     }
 }

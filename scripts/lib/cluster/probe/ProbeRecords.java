@@ -145,7 +145,6 @@ final class ProbeRecords {
                 long end = readToEnd(consumer);
                 return end < highWatermark
                         ? ProbeDetail.of(
-                                "up to " + end + ", where an open transaction is, of " + highWatermark,
                                 "table.open-transaction",
                                 end,
                                 highWatermark)

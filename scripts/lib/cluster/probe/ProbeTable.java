@@ -1,8 +1,5 @@
-//RESOURCES probe-messages*.properties
-
 package scripts.lib.cluster.probe;
 
-import java.util.*;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,21 +12,20 @@ import scripts.lib.core.cli.Messages;
 
 /** Prints the answers, with one line for all nodes that gave the same one. */
 public final class ProbeTable {
-    /** This is empty for the stable texts, which programs may depend on. */
-    private final Optional<Messages> messages;
+    private final Messages messages;
 
-    private ProbeTable(Optional<Messages> messages) {
+    private ProbeTable(Messages messages) {
         this.messages = messages;
     }
 
-    /** Returns the table in the form that pipes and files get. */
+    /** Returns the table in English. */
     public static List<String> lines(List<ProbeAnswer> answers) {
-        return new ProbeTable(Optional.empty()).format(answers);
+        return new ProbeTable(ProbeDetail.ENGLISH).format(answers);
     }
 
     /** Returns the table for a reader of this language. */
     public static List<String> lines(List<ProbeAnswer> answers, String language) {
-        return new ProbeTable(Optional.of(Messages.of(language, "probe-messages"))).format(answers);
+        return new ProbeTable(Messages.of(language, "probe-messages")).format(answers);
     }
 
     private List<String> format(List<ProbeAnswer> answers) {
@@ -47,10 +43,9 @@ public final class ProbeTable {
         return lines;
     }
 
-    /** The stable name of a heading or an outcome is also the key of its message. */
+    /** The name of a heading or an outcome is also the key of its message. */
     private String label(String name) {
-        return messages.map(words -> words.text("table." + name.toLowerCase(Locale.ROOT)))
-                .orElse(name);
+        return messages.text("table." + name.toLowerCase(Locale.ROOT));
     }
 
     private String row(List<ProbeAnswer> same) {
@@ -84,8 +79,8 @@ public final class ProbeTable {
         }
 
         return details.stream()
-                .map(detail -> messages.map(detail::describe).orElseGet(detail::stableText))
+                .map(detail -> detail.describe(messages))
                 .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining(messages.isPresent() ? " " : "; "));
+                .collect(Collectors.joining(" "));
     }
 }

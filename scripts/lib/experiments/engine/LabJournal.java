@@ -41,9 +41,6 @@ public class LabJournal implements Closeable {
 
         public final List<String> lines = new ArrayList<>();
 
-        /** Maps the rows that were printed for programs to the same rows for readers. */
-        private final Map<String, String> readableRows = new HashMap<>();
-
         public String meaning = "";
 
         /** If the meaning contains a text from the scenario, this is the meaning without that text. */
@@ -61,11 +58,6 @@ public class LabJournal implements Closeable {
             this.command = command;
         }
 
-        public List<String> notebookLines() {
-            return lines.stream()
-                    .map(line -> readableRows.getOrDefault(line, line))
-                    .toList();
-        }
     }
 
     public final Messages words;
@@ -162,7 +154,7 @@ public class LabJournal implements Closeable {
         isMuted = true;
     }
 
-    /** A terminal gets readable tables, and gets the {@link #detail}s only with -v. The notebook always gets both. */
+    /** A terminal gets the {@link #detail}s only with -v. The notebook always gets them. */
     public void useTerminal() {
         isOnTerminal = true;
     }
@@ -259,14 +251,6 @@ public class LabJournal implements Closeable {
         }
     }
 
-    /** Adds a table as details. Programs may parse a pipe, so it gets the stable rows, and the notebook the others. */
-    public void table(List<String> stable, List<String> readable) {
-        List<String> printed = isOnTerminal ? readable : stable;
-        for (int row = 0; row < printed.size(); row++) {
-            step().readableRows.put(printed.get(row), readable.get(row));
-            detail(printed.get(row));
-        }
-    }
 
     /** Prints a line in place of the details that a brief run has left out. */
     public void summarize(String line) {

@@ -119,6 +119,6 @@ public abstract class RunVerdict {
                 .with("tookMs", step.took.toMillis())
                 .with("waitedForKafkaMs", step.waited.toMillis())
                 .with("lines", step.lines)
-                .with("notebookLines", step.notebookLines());
+                .with("notebookLines", step.lines);
     }
 }

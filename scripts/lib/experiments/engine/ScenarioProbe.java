@@ -47,8 +47,7 @@ final class ScenarioProbe {
         List<ProbeAnswer> answers = new Probe(common, common, topic.get(), timeout(), !cluster.isExternal()).run();
 
         expectations.onProbe(answers);
-        List<String> readable = ProbeTable.lines(answers, journal.words.language);
-        journal.table(journal.words.language.equals("en") ? ProbeTable.lines(answers) : readable, readable);
+        ProbeTable.lines(answers, journal.words.language).forEach(journal::detail);
 
         ProbeMeaning meaning =
                 new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words);

@@ -84,7 +84,7 @@ public final class LabNotebook {
     private void step(int number, LabJournal.Step step) {
         heading("##", number + ". " + step.title);
         if (!step.question.isEmpty()) markdown("*" + Markdown.sentence(step.question) + "*");
-        parts.add(new NotebookPart.Command(step.command, step.notebookLines()));
+        parts.add(new NotebookPart.Command(step.command, step.lines));
         String took = words.text("notebook.took", LabJournal.seconds(step.took));
         say(step.complete ? (step.meaning + " " + took).strip() : words.text("notebook.not-ended"));
     }
@@ -94,7 +94,6 @@ public final class LabNotebook {
         heading("##", words.text("notebook.outages"));
         parts.add(new NotebookPart.Command("outages events.jsonl", List.of()));
         markdown(new OutageTable(outages, OutageTable.Gaps.LONGEST, words)
-                .withFullPhaseNames()
                 .markdown()
                 .stripTrailing());
         markdown(words.text("notebook.gap"));

@@ -24,8 +24,8 @@ final class MatrixTable implements ResultTable {
 
     @Override
     public Stream<Section> sections() {
-        List<String> readable = columns(Measure::column);
-        Headings headings = new Headings(readable, columns(Measure::stableColumn), readable.size());
+        List<String> titles = columns();
+        Headings headings = new Headings(titles, titles.size());
         List<String> sentences =
                 Stream.of(advice(), notes(), programs()).flatMap(List::stream).toList();
         return Stream.of(new Section("", headings, rows(), sentences));
@@ -39,11 +39,11 @@ final class MatrixTable implements ResultTable {
 
     // ---- Rows ----
 
-    private List<String> columns(Function<Measure, String> heading) {
+    private List<String> columns() {
         return Stream.of(
                         kind.settings.stream().map(setting -> setting.name().replace('_', ' ')),
                         Stream.of("RUNS", "INCOMPLETE"),
-                        kind.columns.stream().map(heading))
+                        kind.columns.stream().map(Measure::column))
                 .flatMap(column -> column)
                 .toList();
     }

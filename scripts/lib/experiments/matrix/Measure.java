@@ -54,12 +54,8 @@ enum Measure {
         this.summary = summary;
     }
 
-    /** Returns the heading in a piped table, which programs may read. */
-    String stableColumn() {
-        return name().replace('_', ' ') + unit();
-    }
 
-    /** Returns the heading on a terminal and in a report. */
+    /** Returns the heading of the measure's column. */
     String column() {
         String label = switch (this) {
             case ALL_SILENT -> "ALL PARTITIONS STALLED";

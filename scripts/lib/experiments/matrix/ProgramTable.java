@@ -18,10 +18,6 @@ import scripts.lib.experiments.matrix.MatrixCell.Fault;
  * complete runs of one program. The programs appear in the same order as in {@code results}.
  */
 record ProgramTable(List<ProgramResult> results) implements ResultTable {
-    /** Piped tables keep these headings, because programs may read them. */
-    private static final List<String> STABLE_COLUMNS = List.of(
-            "PROGRAM", "RUNS", "SAID STORED", "LOST", "TWICE", "OUT OF ORDER", "LONGEST SILENCE, S", "BACK BY ITSELF");
-
     private static final List<String> COLUMNS = List.of(
             "PROGRAM",
             "RUNS",
@@ -32,7 +28,7 @@ record ProgramTable(List<ProgramResult> results) implements ResultTable {
             "LONGEST WRITE STALL, S",
             "RESUMED WRITING");
 
-    private static final Headings HEADINGS = new Headings(COLUMNS, STABLE_COLUMNS, 1);
+    private static final Headings HEADINGS = new Headings(COLUMNS, 1);
 
     /** If the stalls of all runs differ by less than this, the table shows their median instead of a range. */
     private static final double MIN_STALL_RANGE_SECONDS = 0.1;

@@ -10,21 +10,19 @@ import scripts.lib.core.cli.TextTable;
 
 /** Lays out the results of a matrix for a terminal, a pipe or a Markdown file. */
 interface ResultTable {
-    /** @param stable the headings in a pipe, which programs may read */
-    record Headings(List<String> readable, List<String> stable, int leftAligned) {}
+    record Headings(List<String> titles, int leftAligned) {}
 
     /** A table and the sentences below it. The title may be empty. */
     record Section(String title, Headings headings, List<List<String>> rows, List<String> sentences) {
         private String text(int width) {
-            List<String> header = width == TerminalWidth.NO_LIMIT ? headings.stable : headings.readable;
             StringBuilder text = new StringBuilder(title.isEmpty() ? "" : title + "\n\n");
-            text.append(TextTable.of(rowsBelow(header), headings.leftAligned, width) + "\n");
+            text.append(TextTable.of(rowsBelow(headings.titles), headings.leftAligned, width) + "\n");
             sentences.forEach(sentence -> text.append(TerminalWidth.wrap(sentence, width) + "\n"));
             return text.toString();
         }
 
         private String markdown() {
-            List<String> header = headings.readable.stream()
+            List<String> header = headings.titles.stream()
                     .map(heading -> heading.toLowerCase(Locale.ROOT))
                     .toList();
             StringBuilder text = new StringBuilder(title.isEmpty() ? "" : "## " + title + "\n\n");

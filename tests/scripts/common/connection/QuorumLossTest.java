@@ -160,7 +160,7 @@ public class QuorumLossTest {
                         asked.of("group coordinator").get(second)),
                 asked.toString());
         assertTrue(
-                asked.of("describe topics", ProbeAnswer.NO_NODE).detail().endsWith("on silent nodes: frozen metadata"),
+                asked.of("describe topics", ProbeAnswer.NO_NODE).detail().endsWith("of the in-sync ones. Without a controller, this metadata can't be updated."),
                 asked.toString());
     }
 
@@ -170,14 +170,14 @@ public class QuorumLossTest {
         assertEquals(Map.of(survivor, "hangs", second, "hangs"), named.of("produce acks=all"), named.toString());
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("read committed"), named.toString());
         assertTrue(named.of("read committed", survivor).isInvisible(), named.toString());
-        assertTrue(named.toString().contains("acknowledged and invisible"), named.toString());
+        assertTrue(named.toString().contains("was acknowledged, but consumers can't see it"), named.toString());
     }
 
     private void probeAMissingTopic() {
         TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "not_there");
         assertEquals(11, run.code(), run.toString());
         assertTrue(
-                run.out().startsWith("QUESTION ")
+                run.out().startsWith("CHECK ")
                         && run.err().startsWith("No active controller was found, and broker " + second),
                 run.toString());
     }

@@ -13,44 +13,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.cluster.probe.ProbeAnswer.Outcome;
 
-/** A pipe gets the texts of earlier releases, and a reader gets plain sentences. */
 class ProbeTableTest {
     static Stream<Arguments> details() {
         return Stream.of(
                 arguments(
                         ProbeCoordinators.noTopicYet("__consumer_offsets"),
-                        "the cluster had none yet: asking makes the internal topic __consumer_offsets (--all)",
                         "This check would create the internal topic __consumer_offsets. Add --all to run it."),
                 arguments(
                         new ProbeDetail.Brokers(List.of(1, 2), List.of(2)),
-                        "brokers 1,2; of these 2 in fact silent",
                         "The metadata lists brokers 1,2. Broker 2 doesn't respond."),
                 arguments(
                         new ProbeDetail.Replicas(500, 600, 8, 9, 0, true),
-                        "500 of 600 topics, in-sync replicas 8 of 9: frozen metadata",
                         "In 500 topics, 8 of 9 replicas are listed as in sync. Without a controller, this metadata"
                                 + " can't be updated. The cluster has 600 topics in all."),
                 arguments(
                         new ProbeDetail.Replicas(5, 5, 8, 9, 3, false),
-                        "5 topics, in-sync replicas 8 of 9; of these 3 on silent nodes",
                         "In 5 topics, 8 of 9 replicas are listed as in sync. Nodes that don't respond hold 3 of the"
                                 + " in-sync ones."),
                 arguments(
                         new ProbeDetail.Quorum(1, 4, 2, 3),
-                        "active controller 1, epoch 4, 2 of 3 voters follow",
                         "Node 1 is the active controller in epoch 4, with 2 of 3 voters in contact."),
                 arguments(
                         ProbeDetail.Simple.SENT,
-                        "sent; nothing is confirmed",
                         "The record was sent, but acks=0 doesn't confirm its arrival."));
     }
 
     @ParameterizedTest
     @MethodSource("details")
-    void aDetailHasAStableTextAndOneForReaders(ProbeDetail detail, String stable, String readable) {
+    void aDetailIsASentence(ProbeDetail detail, String readable) {
         List<ProbeAnswer> answers = answers(new ProbeAnswer.Result(Outcome.OK, null, detail));
 
-        assertEquals(stable, lastCell(ProbeTable.lines(answers)));
         assertEquals(readable, lastCell(ProbeTable.lines(answers, "en")));
     }
 
@@ -66,7 +58,6 @@ class ProbeTableTest {
     void aBrokersMessageIsNeverReworded() {
         List<ProbeAnswer> answers = answers(new ProbeAnswer.Result(Outcome.FAILS, "ApiException", "denied; no answer"));
 
-        assertEquals("with ApiException: denied; no answer", lastCell(ProbeTable.lines(answers)));
         assertEquals("ApiException: denied; no answer", lastCell(ProbeTable.lines(answers, "en")));
     }
 

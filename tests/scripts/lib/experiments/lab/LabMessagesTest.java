@@ -466,17 +466,13 @@ class LabMessagesTest {
         String en = new OutageTable(seen, OutageTable.Gaps.LONGEST, EN).markdown(),
                 ru = new OutageTable(seen, OutageTable.Gaps.LONGEST, RU).markdown();
         assertTrue(
-                en.startsWith("| # | fault | at | controller | leaders, ISR | first writable | all writable | in"
+                en.startsWith("| # | fault | at | controller | leader and ISR | first writable | all writable | in"
                                 + " sync | worst partition |\n"
                                 + "|---|---|---:|")
                         && en.contains("| 1 | kill node 1 | 12:00:10.000 | 2 epoch 4, +2.00 s |"),
                 en);
-        assertTrue(new OutageTable(seen, OutageTable.Gaps.LONGEST, EN)
-                .withFullPhaseNames()
-                .markdown()
-                .contains("| gap | before the fault | election | leader and ISR | first acknowledgement | sum |"));
         assertTrue(
-                en.contains("| # | gap | before | election | leaders, ISR | first ack | sum | producer's |\n"),
+                en.contains("| # | gap | before the fault | election | leader and ISR | first acknowledgement | sum | producer's |\n"),
                 "all in seconds, and no column without a value: " + en);
         assertTrue(
                 ru.startsWith("| # | \u043e\u0442\u043a\u0430\u0437 | \u0432\u0440\u0435\u043c\u044f |"
@@ -490,7 +486,7 @@ class LabMessagesTest {
                 new OutageTable(seen, OutageTable.Gaps.LONGEST, EN).text().startsWith("#  FAULT ")
                         && new OutageTable(seen, OutageTable.Gaps.LONGEST, EN)
                                 .text()
-                                .contains("LEADERS, ISR")
+                                .contains("LEADER AND ISR")
                         && new OutageTable(seen, OutageTable.Gaps.LONGEST, RU)
                                 .text()
                                 .startsWith("#  \u041e\u0422\u041a\u0410\u0417 "),

@@ -73,26 +73,6 @@ class LabNotebookTest {
         assertTrue(notebook.contains("It is in `test_topic`, and in __consumer_offsets. x"), notebook);
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, stable row", "true, readable row"})
-    void theNotebookHasTheReadableTableWhateverWasPrinted(boolean isTerminal, String printed) throws Exception {
-        StringWriter out = new StringWriter();
-        Cli.Common common = new Cli.Common();
-        common.out = new PrintWriter(out);
-        common.verbose = true;
-        LabJournal journal = new LabJournal(common, EN, Writer.nullWriter(), e -> {});
-        if (isTerminal) {
-            journal.useTerminal();
-        }
-
-        journal.begin("Probe", "probe");
-        journal.table(List.of("stable row"), List.of("readable row"));
-
-        var head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
-        String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
-        assertTrue(notebook.contains("readable row") && !notebook.contains("stable row"), notebook);
-        assertTrue(out.toString().endsWith("$ probe\n   " + printed + "\n"), out.toString());
-    }
 
     @Test
     void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {

@@ -168,7 +168,7 @@ public final class PlantedSubmission {
             journal.identity = identity;
             journal.begin("Check the delivery", "check-delivery ledger.jsonl");
             journal.line("Acknowledged " + acknowledged + ": lost " + lostRecords + ".");
-            journal.table(List.of("A row for programs"), List.of("A row for readers"));
+            journal.detail("A row of a table");
             if (!isAborted) {
                 journal.end("Each record was looked for.");
             }

@@ -75,7 +75,7 @@ class ProgramTableTest {
     void onlyAPipeGetsTheHeadingsOfEarlierReleases() {
         ProgramTable table = new ProgramTable(RUNS);
 
-        assertTrue(table.text(TerminalWidth.NO_LIMIT).contains("LONGEST SILENCE, S  BACK BY ITSELF"));
+        assertTrue(table.text(TerminalWidth.NO_LIMIT).contains("LONGEST WRITE STALL, S  RESUMED WRITING"));
         assertTrue(table.text(200).contains("LONGEST WRITE STALL, S  RESUMED WRITING"));
     }
 

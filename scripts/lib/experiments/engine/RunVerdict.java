@@ -118,7 +118,6 @@ public abstract class RunVerdict {
                 .with("complete", step.complete)
                 .with("tookMs", step.took.toMillis())
                 .with("waitedForKafkaMs", step.waited.toMillis())
-                .with("lines", step.lines)
-                .with("notebookLines", step.lines);
+                .with("lines", step.lines);
     }
 }

@@ -153,7 +153,7 @@ final class FileConsistencyCheck {
     private void checkStepOutput(String fileName, StoredText notebook, List<Event> steps) {
         int missingLines = 0;
         for (int i = 0; i < steps.size(); i++) {
-            // Before 0.5.0, the notebook had the same lines as stdout.
+            // Runs of 0.5.0 to 0.7.0 stored the notebook's own wording of the lines.
             Event step = steps.get(i);
             for (Object value : step.list(step.has("notebookLines") ? "notebookLines" : "lines")) {
                 String line = String.valueOf(value);

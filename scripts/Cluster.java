@@ -145,7 +145,7 @@ public class Cluster implements Callable<Integer> {
         chosen.filter(NamedCluster::isTyped).ifPresent(named -> {
             NodesFolder.requireNotMistakenFor(cluster.local(), named, common);
             if (!cluster.local().exists()) {
-                common.warnAboutUnused(named.origin(), "--port-base and --data-dir choose the local cluster");
+                throw Cli.unusedOption(named.origin(), "--port-base and --data-dir choose the local cluster");
             }
         });
 

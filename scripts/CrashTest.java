@@ -34,7 +34,6 @@ import scripts.crashtest.run.OutDirectory;
 import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NamedCluster;
@@ -42,6 +41,7 @@ import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StatusArea;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
@@ -148,14 +148,13 @@ public class CrashTest implements Callable<Integer> {
         }
         junit.requireUsable();
         NamedCluster.warnIfIgnored(common, "crash-test");
-        options.warnAboutUnused(common);
+        options.rejectUnused();
         if (options.isDiscovery()) {
             return new Discovery(options, common, outDirectory()).run();
         }
         if (explore.isRequested()) {
             var setup = new Exploration.Setup(explore, Optional.ofNullable(seed), out, DataDirs.defaultDataDir(), "en");
-            var trials = new CrashTrials(
-                    CrashTest::runTrial, common, options, outDirectory());
+            var trials = new CrashTrials(CrashTest::runTrial, common, options, outDirectory());
             return new Exploration(setup, junit, trials).run();
         }
         return runOnce(Optional.empty());

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: b8b1850d
+// The formatter notices an edit by this checksum: 03d6a534
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1240,7 +1240,7 @@ public class CreateTopic implements Callable<Integer> {
                 converter = Addresses.class,
                 description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-        public String bootstrapServer;
+        public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
         @Option(
                 names = "--command-config",

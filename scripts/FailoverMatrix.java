@@ -145,9 +145,9 @@ public class FailoverMatrix implements Callable<Integer> {
                 !isRateGiven || choice.rateOfRuns() > 0,
                 "--rate applies only to the built-in producer. Remove either --rate or "
                         + (choice.hasPrograms() ? "--programs." : "--producer-command."));
-        accessOptions.warnAboutUnused(common::say);
+        accessOptions.rejectUnused();
         if (list && common.json) {
-            common.warnAboutUnused("--json", "--list prints only text");
+            throw Cli.unusedOption("--json", "--list prints only text");
         }
 
         if (choice.hasPrograms()) return comparePrograms();

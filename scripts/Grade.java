@@ -26,6 +26,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.teaching.grade.Assignment;
 import scripts.lib.teaching.grade.EarlierReport;
@@ -46,6 +47,7 @@ import scripts.lib.teaching.grade.StudentResults;
  */
 @Command(
         name = "grade",
+        modelTransformer = WithoutConnection.class,
         header = {"./jbang grade submissions.zip", "./jbang grade student-a/ student-b.tar.gz --out class.html"},
         description = {
             "Checks the lab runs that students submitted. It finds inconsistent files, copied runs and wrong answers."

@@ -24,6 +24,7 @@ import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.teaching.grade.Guesses;
 import scripts.lib.teaching.mystery.MysteryAnswers;
@@ -38,6 +39,7 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
  */
 @Command(
         name = "guess",
+        modelTransformer = WithoutConnection.class,
         header = {"./jbang guess controller=3 wait=4s --events events.jsonl", "./jbang guess events.jsonl"},
         description = {
             "Saves your predictions about an upcoming run to the --events file. To compare your predictions with the"

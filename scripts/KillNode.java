@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: cba5911a
+// The formatter notices an edit by this checksum: 0e6194ee
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -190,7 +190,7 @@ public class KillNode implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.warnAboutUnused(output::say);
+        accessOptions.rejectUnused();
         Injector injector = accessOptions
                 .access()
                 .withOtherContainers()
@@ -2568,12 +2568,14 @@ public class KillNode implements Callable<Integer> {
             return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
         }
 
-        public void warnAboutUnused(Consumer<String> warnings) {
+        public void rejectUnused() {
             if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
-                warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
+                throw new Exit(
+                        USAGE, "--runtime has no effect, because your own commands control the nodes. Remove it.");
             }
             if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-                warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
+                throw new Exit(
+                        USAGE, "--data-dir has no effect, because it applies only to embedded nodes. Remove it.");
             }
         }
 
@@ -4828,7 +4830,7 @@ public class KillNode implements Callable<Integer> {
                 converter = Addresses.class,
                 description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-        public String bootstrapServer;
+        public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
         @Option(
                 names = "--command-config",

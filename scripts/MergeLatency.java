@@ -23,11 +23,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.report.LatencyFile;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.connection.Failures;
 
 /**

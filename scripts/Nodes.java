@@ -56,7 +56,7 @@ public class Nodes implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.warnAboutUnused(common::say);
+        accessOptions.rejectUnused();
         NodeRuntime runtime = new NodeControl(accessOptions.access().withOtherContainers(), common).runtime();
         if (runtime.kind() != RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
         boolean isHidden = runtime.kind() == RuntimeKind.EMBEDDED

@@ -24,10 +24,10 @@ import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageSummary;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.events.EventReader;
 
 /**

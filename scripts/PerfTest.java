@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c23a9ef0
+// The formatter notices an edit by this checksum: 84b547f4
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -186,20 +186,20 @@ public class PerfTest implements Callable<Integer> {
         static final long DEFAULT_TRANSACTION_MS = 3_000;
 
         /**
-         * @param consumers how many consumers read the records back, or 0 to skip the end-to-end latency
+         * @param isReadBack whether a consumer reads the records back, to measure the end-to-end latency
          * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
          */
         public record Workload(
-                List<String> topics, Contents contents, int producers, int consumers, long transactionMs) {
+                List<String> topics, Contents contents, int producers, boolean isReadBack, long transactionMs) {
             /** Returns a workload in which one producer sends records without keys. */
             public static Workload of(String topic, int recordBytes) {
                 Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
-                Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), List.of(), 0);
-                return new Workload(List.of(topic), contents, 1, 0, DEFAULT_TRANSACTION_MS);
+                Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), 0);
+                return new Workload(List.of(topic), contents, 1, false, DEFAULT_TRANSACTION_MS);
             }
         }
 
-        public record Contents(Generator keys, Generator values, List<Header> headers, long seed) {}
+        public record Contents(Generator keys, Generator values, long seed) {}
 
         /** The rate, the count and the warm-up are totals across the producers. A negative rate is unlimited. */
         public record Pace(
@@ -253,7 +253,7 @@ public class PerfTest implements Callable<Integer> {
 
         private final long runId = new SplittableRandom().nextLong();
         private final List<Sender> senders = new ArrayList<>();
-        private final List<Reader> readers = new ArrayList<>();
+        private Optional<Reader> reader = Optional.empty();
         private final ExecutorService threads = Executors.newCachedThreadPool();
         private final CountDownLatch sending;
         private final Meter meter;
@@ -292,7 +292,7 @@ public class PerfTest implements Callable<Integer> {
             long startMs = prepare();
             LoadResult.GcPauses pausesBefore = LoadResult.GcPauses.since(LoadResult.GcPauses.NONE);
             try {
-                Stream.concat(senders.stream(), readers.stream()).forEach(this::start);
+                Stream.concat(senders.stream(), reader.stream()).forEach(this::start);
                 threads.shutdown();
                 monitor();
             } catch (InterruptedException e) {
@@ -314,7 +314,7 @@ public class PerfTest implements Callable<Integer> {
             private final Producer<byte[], byte[]> producer;
             private final String[] topics = workload.topics().toArray(String[]::new);
             private final LoadSettings.Contents contents = workload.contents();
-            private final boolean isReadBack = workload.consumers() > 0;
+            private final boolean isReadBack = workload.isReadBack();
             private final SplittableRandom random;
 
             private final Meter.Tallies tallies = isPaced
@@ -408,14 +408,12 @@ public class PerfTest implements Callable<Integer> {
 
             private List<Header> headersFor(long index, long dueNanos) {
                 if (!isReadBack) {
-                    return contents.headers();
+                    return List.of();
                 }
 
                 ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
                 identity.putLong(runId).putLong(index).putLong(dueNanos);
-                List<Header> headers = new ArrayList<>(contents.headers());
-                headers.add(new RecordHeader(IDENTITY_HEADER, identity.array()));
-                return headers;
+                return List.of(new RecordHeader(IDENTITY_HEADER, identity.array()));
             }
 
             private void commit() {
@@ -503,17 +501,12 @@ public class PerfTest implements Callable<Integer> {
             }
 
             /** Seeking is lazy, so this asks for the positions before any record is sent. */
-            void seekToEnd(int readerIndex) {
+            void seekToEnd() {
                 List<TopicPartition> all = workload.topics().stream()
                         .flatMap(topic -> consumer.partitionsFor(topic).stream())
                         .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
                         .toList();
-                boolean hasTooMany = workload.consumers() > Math.max(1, all.size());
-                Usage.refuse(
-                        hasTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
-
-                IntStream own = IntStream.range(0, all.size()).filter(i -> i % workload.consumers() == readerIndex);
-                consumer.assign(own.mapToObj(all::get).toList());
+                consumer.assign(all);
                 consumer.seekToEnd(consumer.assignment());
                 consumer.assignment().forEach(consumer::position);
             }
@@ -589,8 +582,8 @@ public class PerfTest implements Callable<Integer> {
                 long startNanos = System.nanoTime() + MILLISECONDS.toNanos(leadMs);
                 long startMs = System.currentTimeMillis() + leadMs;
 
-                // The readers keep the records' indexes in a BitSet.
-                long count = readers.isEmpty() ? pace.count() : Math.min(pace.count(), Integer.MAX_VALUE);
+                // The reader keeps the records' indexes in a BitSet.
+                long count = reader.isEmpty() ? pace.count() : Math.min(pace.count(), Integer.MAX_VALUE);
                 schedule = new Schedule(
                         startNanos,
                         pace.recordsPerSecond(),
@@ -605,7 +598,7 @@ public class PerfTest implements Callable<Integer> {
             } catch (Exception e) {
                 // A caller such as find-max-rate keeps running, and so would the clients.
                 senders.forEach(sender -> sender.producer.close(Duration.ZERO));
-                readers.forEach(Reader::close);
+                reader.ifPresent(Reader::close);
                 throw e;
             }
         }
@@ -631,9 +624,9 @@ public class PerfTest implements Callable<Integer> {
                     producer.initTransactions();
                 }
             }
-            for (int i = 0; i < workload.consumers(); i++) {
-                readers.add(new Reader());
-                readers.get(i).seekToEnd(i);
+            if (workload.isReadBack()) {
+                reader = Optional.of(new Reader());
+                reader.orElseThrow().seekToEnd();
             }
         }
 
@@ -705,7 +698,7 @@ public class PerfTest implements Callable<Integer> {
                 listener.onSilence(workload.topics(), throttling.findFirst());
             }
 
-            long done = readers.isEmpty() ? finished : Math.min(finished, sumOfReaders(r -> r.records) + failed);
+            long done = reader.isEmpty() ? finished : Math.min(finished, reader.orElseThrow().records + failed);
             double share = Math.max((double) finished / pace.count(), (double) elapsedNanos / schedule.lengthNanos);
             listener.onProgress(new LoadListener.Progress(elapsedNanos / 1e9, share, finished, due - done));
         }
@@ -724,7 +717,8 @@ public class PerfTest implements Callable<Integer> {
             if (remainder.summary().latencies().hasValues()) {
                 listener.onRemainder(remainder);
             }
-            LoadSummary summary = meter.summarize(endNanos, readers.isEmpty() ? null : readBack(), isInterrupted);
+            LoadSummary summary =
+                    meter.summarize(endNanos, reader.map(this::readBack).orElse(null), isInterrupted);
 
             // The records' timestamps come from the wall clock, which may have been set back during the run.
             long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds() * 1000) + 1);
@@ -741,24 +735,19 @@ public class PerfTest implements Callable<Integer> {
             return new LoadResult(summary, errors, metrics, pauses, wasSaturated, fileErrors);
         }
 
-        private LoadSummary.ReadBack readBack() {
-            long lastNanos = readers.stream().mapToLong(r -> r.lastReadNanos).reduce(0, Math::max);
+        private LoadSummary.ReadBack readBack(Reader finished) {
+            long lastNanos = Math.max(0, finished.lastReadNanos);
             double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
-            long records = sumOfReaders(r -> r.records);
-            double mbPerSec = sumOfReaders(r -> r.bytes) / LoadSummary.BYTES_PER_MB / seconds;
-            return new LoadSummary.ReadBack(
-                    records, records / seconds, mbPerSec, countUnread(), sumOfReaders(r -> r.duplicates));
+            long records = finished.records;
+            double mbPerSec = finished.bytes / LoadSummary.BYTES_PER_MB / seconds;
+            return new LoadSummary.ReadBack(records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
         }
 
         private int countUnread() {
             BitSet unread = new BitSet();
             senders.forEach(sender -> unread.or(sender.acknowledged));
-            readers.forEach(reader -> reader.removeSeen(unread));
+            reader.ifPresent(consumer -> consumer.removeSeen(unread));
             return unread.cardinality();
-        }
-
-        private long sumOfReaders(ToLongFunction<Reader> figure) {
-            return readers.stream().mapToLong(figure).sum();
         }
 
         /**
@@ -1315,20 +1304,7 @@ public class PerfTest implements Callable<Integer> {
     public interface Generator {
         Generator NONE = (index, random) -> null;
 
-        /** The YCSB benchmark uses the same exponent. */
-        double ZIPF_EXPONENT = 0.99;
-
         byte[] generate(long index, SplittableRandom random);
-
-        static Generator zipfianKeys(int count) {
-            double[] cumulative = new double[count];
-            Arrays.setAll(cumulative, i -> Math.pow(i + 1, -ZIPF_EXPONENT));
-            Arrays.parallelPrefix(cumulative, Double::sum);
-            return (index, random) -> {
-                int found = Arrays.binarySearch(cumulative, random.nextDouble() * cumulative[count - 1]);
-                return Utils.utf8("key-" + (found < 0 ? -1 - found : found));
-            };
-        }
     }
 
     /** A weighted mix of size ranges. Each key is the sum of the weights up to and including its range. */
@@ -1637,12 +1613,11 @@ public class PerfTest implements Callable<Integer> {
 
     // ---- From the options to the settings. The hidden options keep older command lines working. ----
 
-    LoadSettings settings(Consumer<String> warnings) throws IOException {
+    LoadSettings settings(Consumer<String> warnings) {
         Usage.requirePositive("--num-records", numRecords);
         Usage.refuse((numRecords == null) == (duration == null), "Specify either --num-records or --duration.");
         LoadOptions.checkRateAndTimeout(throughput, connection.timeout);
         Usage.refuse(startAt != null && startAt.isBefore(Instant.now()), "--start-at " + startAt + " is in the past.");
-        Usage.refuse(measurement.csv && output.json, "--json and --csv both print to stdout. Use only one of them.");
 
         long count = numRecords == null ? Long.MAX_VALUE : numRecords;
         long warmup = measurement.warmupRecords;
@@ -1660,7 +1635,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         LoadSettings.Recording recording = measurement.toRecording();
-        LoadSettings.Contents contents = load.toContents(count, warnings, measurement.csv ? line -> {} : output::print);
+        LoadSettings.Contents contents = load.toContents(count, warnings, output::print);
         Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
         LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
         return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);
@@ -1703,9 +1678,6 @@ public class PerfTest implements Callable<Integer> {
         @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
         public boolean e2e;
 
-        @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
-        int consumers = 1;
-
         @Mixin
         ContentOptions content = new ContentOptions();
 
@@ -1723,10 +1695,7 @@ public class PerfTest implements Callable<Integer> {
                 warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
             }
 
-            var headers =
-                    content.headers.stream().map(ContentOptions::parseHeader).toList();
-            return new LoadSettings.Contents(
-                    content.toKeys(), content.toValues(records, resultLines), headers, content.seed);
+            return new LoadSettings.Contents(content.toKeys(), content.toValues(records, resultLines), content.seed);
         }
 
         public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
@@ -1735,10 +1704,8 @@ public class PerfTest implements Callable<Integer> {
                     Objects.requireNonNullElse(producer.transactionMs, LoadSettings.DEFAULT_TRANSACTION_MS);
             Usage.refuse(topics.matches(",*"), "--topic is empty.");
             Usage.requirePositive("--producers", producers);
-            Usage.requirePositive("--consumers", consumers);
             Usage.requirePositive("--transaction-duration-ms", transactionMs);
-            return new LoadSettings.Workload(
-                    List.of(topics.split(",")), contents, producers, e2e ? consumers : 0, transactionMs);
+            return new LoadSettings.Workload(List.of(topics.split(",")), contents, producers, e2e, transactionMs);
         }
 
         public Optional<Path> configFile() {
@@ -1779,7 +1746,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Declares the keys, values and headers of the records. */
+    /** Declares the keys and values of the records. */
     static class ContentOptions {
         @HelpLayout.Group("Record contents")
         @Option(
@@ -1831,28 +1798,10 @@ public class PerfTest implements Callable<Integer> {
                 description = "The seed for random keys and values (default: 0).")
         long seed;
 
-        @Option(
-                names = "--key-choice",
-                hidden = true,
-                description = "The distribution from which --keys draws the keys.")
-        KeyChoice keyChoice = KeyChoice.UNIFORM;
-
-        @Option(
-                names = "--headers",
-                arity = "1..*",
-                hidden = true,
-                description = "Add these NAME=VALUE headers to each record.")
-        List<String> headers = List.of();
-
         enum KeyDistribution {
             NONE,
             RANGE,
             RANDOM
-        }
-
-        enum KeyChoice {
-            UNIFORM,
-            ZIPFIAN
         }
 
         Generator toKeys() {
@@ -1861,10 +1810,6 @@ public class PerfTest implements Callable<Integer> {
             Usage.refuse(isNumeric != (keyRange != null), "Use --key-distribution and --record-key-range together.");
             Usage.refuse(keys < 0, "--keys must not be negative.");
             Usage.refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
-            if (keyChoice == KeyChoice.ZIPFIAN) {
-                Usage.refuse(keys == 0, "--key-choice needs --keys.");
-                return Generator.zipfianKeys(keys);
-            }
 
             return switch (keyDistribution) {
                 case RANGE -> (index, random) -> Utils.utf8(Long.toString(index % keyRange));
@@ -1891,12 +1836,6 @@ public class PerfTest implements Callable<Integer> {
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read --payload-file " + payloadFile + ": " + Failures.reason(e) + ".");
             }
-        }
-
-        static Header parseHeader(String header) {
-            int equals = header.indexOf('=');
-            Usage.refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
-            return new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1)));
         }
     }
 
@@ -1985,34 +1924,10 @@ public class PerfTest implements Callable<Integer> {
                                 + " for lost records.")
         File ledger;
 
-        // These three options are superseded by --json, --print-metrics and merge-latency.
-        @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
-        boolean csv;
-
-        @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
-        boolean explain;
-
-        @Option(
-                names = "--percentiles",
-                hidden = true,
-                description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
-        Path percentiles;
-
-        LoadSettings.Recording toRecording() throws IOException {
+        LoadSettings.Recording toRecording() {
             Usage.requirePositive("--reporting-interval", intervalMs);
-            if (percentiles != null) {
-                for (LatencyKind kind : LatencyKind.values()) {
-                    ResultFiles.requireReplaceable(percentilesFile(kind), "       Value", "--percentiles");
-                }
-            }
             var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
             return new LoadSettings.Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
-        }
-
-        /** If the service time goes to x.hgrm, the response time goes to x.response.hgrm. */
-        Path percentilesFile(LatencyKind kind) {
-            String tagged = percentiles.getFileName().toString().replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
-            return kind == LatencyKind.SERVICE ? percentiles : percentiles.resolveSibling(tagged);
         }
     }
 
@@ -2212,14 +2127,12 @@ public class PerfTest implements Callable<Integer> {
     /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
     static final class LoadReport extends LoadEvents implements AutoCloseable {
         private static final double NOTABLE_GC_PERCENT = 1;
-        private static final int PERCENTILE_TICKS = 5;
 
         private final Output output;
         private final MeasurementOptions measurement;
         private final double throughput;
         private final Terminal terminal;
         private final OptionalInt columns;
-        private final List<String> csvColumns = new ArrayList<>();
         private final List<String> topics;
         private boolean isWarmingUp = hasWarmup;
 
@@ -2281,17 +2194,6 @@ public class PerfTest implements Callable<Integer> {
         @Override
         protected void emit(String type, Map<String, Object> fields) {
             output.emit(type, fields);
-            if (!measurement.csv) {
-                return;
-            }
-
-            if (csvColumns.isEmpty()) {
-                csvColumns.addAll(fields.keySet());
-                output.print("type," + String.join(",", csvColumns));
-            }
-            String label = type.equals("perf-summary") && fields.containsKey("steady") ? type + "-steady" : type;
-            var cells = csvColumns.stream().map(name -> Formats.plain(fields.getOrDefault(name, "")));
-            output.print(label + "," + cells.collect(joining(",")));
         }
 
         /** Prints the result, and returns the exit code. */
@@ -2301,12 +2203,7 @@ public class PerfTest implements Callable<Integer> {
             explainOutcomes(result);
             explainLatencies(result);
 
-            List<String> fileErrors = new ArrayList<>(result.fileErrors());
-            if (measurement.percentiles != null) {
-                run.latencies()
-                        .forEach((kind, us) -> ResultFiles.tryWriting(() -> writePercentiles(kind, us))
-                                .ifPresent(fileErrors::add));
-            }
+            List<String> fileErrors = result.fileErrors();
             List<String> missed = missedObjectives(run.withoutWarmup());
             fileErrors.forEach(messages);
             missed.forEach(messages);
@@ -2330,10 +2227,7 @@ public class PerfTest implements Callable<Integer> {
                 print(Formats.summaryLine(result.summary().steady(), " steady state"));
             }
             if (measurement.printMetrics) {
-                Formats.printMetrics(output.json || measurement.csv ? output.err : output.out, result.metrics());
-            }
-            if (measurement.explain) {
-                Formats.printMetrics(output.err, result.metrics());
+                Formats.printMetrics(output.json ? output.err : output.out, result.metrics());
             }
         }
 
@@ -2403,22 +2297,11 @@ public class PerfTest implements Callable<Integer> {
                     .toList();
         }
 
-        private void writePercentiles(LatencyKind kind, Histogram us) {
-            ResultFiles.replaceFile("--percentiles", measurement.percentilesFile(kind), stream -> {
-                try (PrintStream out = new PrintStream(stream, false, UTF_8)) {
-                    us.outputPercentileDistribution(out, PERCENTILE_TICKS, Latencies.MICROS_PER_MS);
-                    ResultFiles.requireWritten(out);
-                }
-            });
-        }
-
         /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
         private void print(String line) {
-            if (!measurement.csv) {
-                String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
-                String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
-                text.lines().forEach(output::print);
-            }
+            String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
+            String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
+            text.lines().forEach(output::print);
         }
 
         @Override
@@ -2491,7 +2374,7 @@ public class PerfTest implements Callable<Integer> {
             values.forEach((name, value) -> out.println(Phrases.fill(column + " : %s", name, plain(value))));
         }
 
-        static String plain(Object value) {
+        private static String plain(Object value) {
             return Phrases.fill(value instanceof Double ? "%.3f" : "%s", value);
         }
 
@@ -3500,7 +3383,7 @@ public class PerfTest implements Callable<Integer> {
                 converter = Addresses.class,
                 description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-        public String bootstrapServer;
+        public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
         @Option(
                 names = "--command-config",

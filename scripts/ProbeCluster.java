@@ -15,7 +15,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.*;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -64,7 +63,6 @@ public class ProbeCluster implements Callable<Integer> {
                             + " extra time for connecting.")
     Duration checkTimeout = Duration.ofSeconds(4);
 
-
     @Option(
             names = "--all",
             description = "Also run the checks that have side effects. The transaction check leaves behind a"
@@ -73,10 +71,7 @@ public class ProbeCluster implements Callable<Integer> {
                     + " internal topics.")
     boolean all;
 
-    @Option(
-            names = "--lang",
-            paramLabel = "en|ru",
-            description = "Explain the results in this language (default: en).")
+    @Option(names = "--lang", paramLabel = "en|ru", description = "Explain the results in this language (default: en).")
     String language = "en";
 
     @Mixin

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 6a3fdfe5
+// The formatter notices an edit by this checksum: 4bdb2bdf
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -174,11 +174,6 @@ public class ResilientProducer implements Callable<Integer> {
                 description = "The run ID to use in the record keys (default: a timestamp). Each key has the form"
                         + " RUN/PRODUCER/NUMBER.")
         String runId = SendSettings.Identity.newRunId();
-
-        @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
-        void run(String id) {
-            runId = id;
-        }
 
         @Option(
                 names = "--producer-id",
@@ -2698,7 +2693,7 @@ public class ResilientProducer implements Callable<Integer> {
                 converter = Addresses.class,
                 description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-        public String bootstrapServer;
+        public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
         @Option(
                 names = "--command-config",

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 8b907269
+// The formatter notices an edit by this checksum: 0ad0608d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4239,7 +4239,7 @@ public class WatchIsr implements Callable<Integer> {
                 converter = Addresses.class,
                 description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP, or else the lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LabCluster.DEFAULT_ADDRESSES + "}")
-        public String bootstrapServer;
+        public String bootstrapServer = LabCluster.DEFAULT_ADDRESSES;
 
         @Option(
                 names = "--command-config",

@@ -35,6 +35,7 @@
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/core/cli/Markdown.java
+//SOURCES ../lib/core/cli/WithoutConnection.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java

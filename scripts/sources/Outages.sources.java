@@ -3,8 +3,8 @@
 //SOURCES ../lib/analysis/outage/OutageChart.java
 //SOURCES ../lib/analysis/outage/OutageSummary.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
-//SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/StatusArea.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/cli/WithoutConnection.java

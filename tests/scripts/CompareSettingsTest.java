@@ -200,7 +200,6 @@ class CompareSettingsTest {
         assertFalse(run.err().contains("producers' buffers"), run.err());
     }
 
-
     /** For any number of settings, each one is equally often at each place and after each other one. */
     @Test
     void theOrderIsBalanced() {

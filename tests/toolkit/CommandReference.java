@@ -29,7 +29,7 @@ final class CommandReference {
 
         ## Common options
 
-        The help texts below omit these options, which the commands share. Commands that only read files don't need
+        The help texts below omit these options, which the commands share. Commands that only read files don't have
         `--bootstrap-server`, `--command-config` or `--timeout`.
         """;
 

@@ -96,7 +96,6 @@ public class DocumentsTest {
 
     // ---- Form ----
 
-
     /** A placeholder can't be pasted, and a stranger could register it and serve code from it. */
     @Test
     void noAddressHasAPlaceholderForItsOwner() throws Exception {

@@ -84,15 +84,7 @@ public final class CrashTestOptions {
 
     /** These options select the faults or the result files of one particular run. */
     private static final Set<String> NOT_REPEATED = Set.of(
-            "--scenario",
-            "--explore",
-            "--schedules",
-            "--seed",
-            "--out",
-            "--replace",
-            "--events",
-            "--junit",
-            "--json");
+            "--scenario", "--explore", "--schedules", "--seed", "--out", "--replace", "--events", "--junit", "--json");
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -316,15 +308,15 @@ public final class CrashTestOptions {
                 services);
     }
 
-    public void warnAboutUnused(Cli.Common common) {
+    public void rejectUnused() {
         boolean hasOnlySink = outputs.isEmpty() && outputCommand != null;
         if (hasOnlySink && idInHeader != null && input.files.isEmpty()) {
-            common.warnAboutUnused("--id-in-header", "the lines of --output-command have no headers");
+            throw Cli.unusedOption("--id-in-header", "the lines of --output-command have no headers");
         }
         if (hasOnlySink && serviceOptions.outputSchema != null) {
-            common.warnAboutUnused("--output-schema", "there is no --output topic");
+            throw Cli.unusedOption("--output-schema", "there is no --output topic");
         } else if (serviceOptions.outputSchema != null && serviceOptions.hasOwnRegistry()) {
-            common.warnAboutUnused("--output-schema", "the output's schemas come from your own --registry");
+            throw Cli.unusedOption("--output-schema", "the output's schemas come from your own --registry");
         }
     }
 

@@ -111,7 +111,7 @@ public final class CrashTestRun extends RecordedRun {
                 declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
         for (String setting : List.of("acks", "records")) {
             if (declared.get(setting).isPresent()) {
-                common.warnAboutUnused("the scenario's 'set " + setting + "'", "it applies only to lab");
+                common.warnAboutScenarioSetting(setting, "it applies only to lab");
             }
         }
 

@@ -31,21 +31,13 @@ public final class CrashTrials extends Trials {
     private final Optional<OutDirectory> out;
 
     /** Throws {@link Cli.Exit} if the options are invalid. */
-    public CrashTrials(
-            Runner crashTest,
-            Cli.Common common,
-            CrashTestOptions options,
-            Optional<OutDirectory> out)
+    public CrashTrials(Runner crashTest, Cli.Common common, CrashTestOptions options, Optional<OutDirectory> out)
             throws Exception {
         super(
                 crashTest,
                 common,
                 clusterFor(options),
-                new Texts(
-                        "explore.app",
-                        "explore.app-result",
-                        "explore.app-summary",
-                        "explore.app-pass"));
+                new Texts("explore.app", "explore.app-result", "explore.app-summary", "explore.app-pass"));
         this.options = options;
         this.out = out;
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +22,7 @@ import scripts.crashtest.run.OutDirectory;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Output;
 import support.ChildArchive;
+import support.CrashCells;
 import support.CrashTestOutcome;
 import support.Repository;
 import support.SampleApp;

@@ -2,7 +2,6 @@ package scripts.crashtest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import support.CrashCells;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.net.URI;
 import java.nio.file.Files;
@@ -17,16 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 import scripts.Report;
 import scripts.crashtest.history.HistoryFile;
-import scripts.crashtest.options.ArgumentFiles;
-import scripts.crashtest.options.CrashTestOptions;
 import scripts.crashtest.report.ResultBuilder;
 import scripts.crashtest.report.ResultJson;
 import scripts.crashtest.run.Families;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.events.Event;
+import support.CrashCells;
 import support.Repository;
 import support.TestCluster;
 
@@ -155,5 +152,4 @@ class ReleasedHistoryTest {
                 .map(row -> row.text("result") + " " + row.whole("lost") + " " + row.whole("duplicated"))
                 .toList();
     }
-
 }

@@ -32,8 +32,6 @@ class DockerLabTest {
                         args,
                         "--records",
                         "2000",
-                        "--wait-duration",
-                        "1s",
                         "--out",
                         folder.resolve("run").toString()));
     }

@@ -89,18 +89,15 @@ class LabProgramTest {
     void rejectsUnknownNodeBeforeStartingCluster(String runtime) throws Exception {
         Path scenario = Files.writeString(directory.resolve("f"), "kill 4");
         Path data = directory.resolve("data");
+        String dataOption = runtime.equals("embedded") ? " --data-dir " + data : "";
 
         TestCluster.Run run = TestCluster.run(
                 Lab::run,
-                ("--runtime " + runtime + " --scenario " + scenario + " --data-dir " + data + " --out " + directory
-                                + "/run")
+                ("--runtime " + runtime + " --scenario " + scenario + dataOption + " --out " + directory + "/run")
                         .split(" "));
 
         String expectedError = scenario + ", line 1: The cluster has no node 4. Use one of its node IDs: 1, 2, 3.\n";
-        String warning = runtime.equals("docker")
-                ? "Warning: --data-dir has no effect, because it applies only to embedded nodes.\n"
-                : "";
-        assertEquals(List.of(Cli.USAGE, warning + expectedError), List.of(run.code(), run.err()));
+        assertEquals(List.of(Cli.USAGE, expectedError), List.of(run.code(), run.err()));
         assertFalse(
                 Files.exists(directory.resolve("run")) || Files.exists(data), "the lab must not create any directory");
     }

@@ -158,7 +158,7 @@ public class LabTest {
         assertTrue(said.contains("Stop them with `./jbang cluster down --data-dir " + data + "`."), said);
         String[] again = args.clone();
         again[List.of(args).indexOf("--out") + 1] = out + "next";
-        Path shortScenario = Files.writeString(TestCluster.HOME.resolve("short.txt"), "probe\n");
+        Path shortScenario = Files.writeString(TestCluster.HOME.resolve("short.txt"), "probe\nwait\n");
         TestCluster.Run next = TestCluster.run(
                         Lab::run, TestCluster.with(again, "--scenario", shortScenario.toString()))
                 .exits(0);

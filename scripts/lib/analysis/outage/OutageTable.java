@@ -43,7 +43,6 @@ public final class OutageTable {
         this(findings, gaps, Outage.ENGLISH);
     }
 
-
     private String heading(Gap.Phase phase) {
         return words.text("phase." + phase);
     }

@@ -212,9 +212,7 @@ public class Probe {
 
     private List<Future<List<ProbeAnswer>>> notWritable() {
         String key = metadata.topicsDescribed ? "table.cannot-create" : "table.not-described";
-        ProbeDetail why = topic == null
-                ? ProbeDetail.Simple.NO_OWN_TOPIC
-                : ProbeDetail.of(key, topic);
+        ProbeDetail why = topic == null ? ProbeDetail.Simple.NO_OWN_TOPIC : ProbeDetail.of(key, topic);
         return Stream.of("produce acks=0", "produce acks=1", "produce acks=all", "read committed")
                 .map(question -> ProbeClients.notAsked(question, why))
                 .toList();
@@ -307,8 +305,7 @@ public class Probe {
         if (metadata.has(internal) || all && metadata.hasController) return clients.ask(question, body);
         ProbeDetail why = metadata.hasController
                 ? ProbeCoordinators.noTopicYet(internal)
-                : ProbeDetail.of(
-                        "table.would-create-later", internal);
+                : ProbeDetail.of("table.would-create-later", internal);
         return ProbeClients.notAsked(question, metadata.absence(why));
     }
 

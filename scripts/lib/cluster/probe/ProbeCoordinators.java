@@ -32,9 +32,7 @@ final class ProbeCoordinators {
 
     /** Returns why a question is not asked that would create an internal topic. */
     static ProbeDetail noTopicYet(String internal) {
-        return ProbeDetail.of(
-                "table.would-create",
-                internal);
+        return ProbeDetail.of("table.would-create", internal);
     }
 
     Future<List<ProbeAnswer>> askForGroups() {

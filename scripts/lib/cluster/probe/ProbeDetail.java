@@ -90,7 +90,6 @@ public sealed interface ProbeDetail {
                     + (isStale ? " " + messages.text("table.stale") : "")
                     + (describedTopics < topics ? " " + messages.text("table.more-topics", topics) : "");
         }
-
     }
 
     /** The active controller, and the number of voters that are in contact with it. */
@@ -123,6 +122,5 @@ public sealed interface ProbeDetail {
         public String describe(Messages messages) {
             return message.isEmpty() ? exception : exception + ": " + message;
         }
-
     }
 }

@@ -144,10 +144,7 @@ final class ProbeRecords {
                 awaitHighWatermark(admin, acked);
                 long end = readToEnd(consumer);
                 return end < highWatermark
-                        ? ProbeDetail.of(
-                                "table.open-transaction",
-                                end,
-                                highWatermark)
+                        ? ProbeDetail.of("table.open-transaction", end, highWatermark)
                         : ProbeDetail.Simple.READ;
             } finally {
                 consumer.close(CloseOptions.timeout(Duration.ofMillis(300)));

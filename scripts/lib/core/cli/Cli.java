@@ -161,9 +161,11 @@ public class Cli extends ExitCodes {
             }
         }
 
-        /** A released command line must keep working, so an option that can't mislead is only reported. */
-        public void warnAboutUnused(String setting, String reason) {
-            say("Warning: %s has no effect, because %s.", setting, reason);
+        /**
+         * A scenario can be shared by several commands and clusters, so a setting that doesn't apply isn't an error.
+         */
+        public void warnAboutScenarioSetting(String setting, String reason) {
+            say("Warning: the scenario's 'set %s' has no effect, because %s.", setting, reason);
         }
 
         @Override
@@ -311,6 +313,11 @@ public class Cli extends ExitCodes {
         if (!condition) {
             throw new Exit(USAGE, usageError);
         }
+    }
+
+    /** Returns the usage error for an option that doesn't apply to the rest of the command line. */
+    public static Exit unusedOption(String option, String reason) {
+        return new Exit(USAGE, option + " has no effect, because " + reason + ". Remove it.");
     }
 
     public static Throwable rootCause(Throwable e) {

@@ -57,7 +57,6 @@ public class LabJournal implements Closeable {
             this.title = title;
             this.command = command;
         }
-
     }
 
     public final Messages words;
@@ -250,7 +249,6 @@ public class LabJournal implements Closeable {
             line(line);
         }
     }
-
 
     /** Prints a line in place of the details that a brief run has left out. */
     public void summarize(String line) {

@@ -135,7 +135,6 @@ public final class MatrixChoice {
                     + " --programs).")
     Duration faultDuration;
 
-
     @HelpLayout.Group("Consumer settings")
     @Option(
             names = "--consumers",

@@ -4,7 +4,6 @@ import static scripts.lib.experiments.matrix.MatrixText.runsOutOf;
 import static scripts.lib.experiments.matrix.Measure.*;
 
 import java.util.*;
-import java.util.function.Function;
 import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.workload.ProgramExit;

@@ -54,7 +54,6 @@ enum Measure {
         this.summary = summary;
     }
 
-
     /** Returns the heading of the measure's column. */
     String column() {
         String label = switch (this) {

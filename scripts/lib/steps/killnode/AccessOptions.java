@@ -1,10 +1,12 @@
 package scripts.lib.steps.killnode;
 
+import static scripts.lib.core.util.ExitCodes.USAGE;
+
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
 public class AccessOptions {
@@ -49,12 +51,12 @@ public class AccessOptions {
         return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
     }
 
-    public void warnAboutUnused(Consumer<String> warnings) {
+    public void rejectUnused() {
         if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
-            warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
+            throw new Exit(USAGE, "--runtime has no effect, because your own commands control the nodes. Remove it.");
         }
         if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-            warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
+            throw new Exit(USAGE, "--data-dir has no effect, because it applies only to embedded nodes. Remove it.");
         }
     }
 

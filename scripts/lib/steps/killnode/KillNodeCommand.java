@@ -124,7 +124,7 @@ public class KillNodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.warnAboutUnused(output::say);
+        accessOptions.rejectUnused();
         Injector injector = accessOptions
                 .access()
                 .withOtherContainers()

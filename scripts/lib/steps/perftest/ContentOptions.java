@@ -7,8 +7,6 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.HelpLayout;
@@ -73,7 +71,6 @@ class ContentOptions {
         RANDOM
     }
 
-
     Generator toKeys() {
         boolean isNumeric = keyDistribution != KeyDistribution.NONE;
         Usage.requirePositive("--record-key-range", keyRange);
@@ -107,5 +104,4 @@ class ContentOptions {
             throw new Exit(USAGE, "Cannot read --payload-file " + payloadFile + ": " + Failures.reason(e) + ".");
         }
     }
-
 }

@@ -47,8 +47,7 @@ public class LoadOptions {
             warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
         }
 
-        return new LoadSettings.Contents(
-                content.toKeys(), content.toValues(records, resultLines), content.seed);
+        return new LoadSettings.Contents(content.toKeys(), content.toValues(records, resultLines), content.seed);
     }
 
     public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
@@ -57,8 +56,7 @@ public class LoadOptions {
         Usage.refuse(topics.matches(",*"), "--topic is empty.");
         Usage.requirePositive("--producers", producers);
         Usage.requirePositive("--transaction-duration-ms", transactionMs);
-        return new LoadSettings.Workload(
-                List.of(topics.split(",")), contents, producers, e2e, transactionMs);
+        return new LoadSettings.Workload(List.of(topics.split(",")), contents, producers, e2e, transactionMs);
     }
 
     public Optional<Path> configFile() {

@@ -1,7 +1,5 @@
 package scripts.lib.steps.perftest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static scripts.lib.core.util.ExitCodes.ALL_FAILED;
 import static scripts.lib.core.util.ExitCodes.FAILED;
 import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
@@ -9,15 +7,12 @@ import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
 import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.HdrHistogram.Histogram;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.Terminal;
@@ -192,12 +187,11 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
                 .toList();
     }
 
-
     /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
     private void print(String line) {
-            String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
-            String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
-            text.lines().forEach(output::print);
+        String fittingPart = "(.{1," + (columns.orElse(line.length()) - 1) + "}[,.])(?: |$)";
+        String text = columns.isEmpty() ? line : line.replaceAll(fittingPart, "$1\n");
+        text.lines().forEach(output::print);
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.kafka.common.header.Header;
 
 /** What a load test sends, how fast it sends, and which files it writes. */
 public record LoadSettings(Workload workload, Pace pace, Recording recording) {
@@ -18,7 +17,8 @@ public record LoadSettings(Workload workload, Pace pace, Recording recording) {
      * @param isReadBack whether a consumer reads the records back, to measure the end-to-end latency
      * @param transactionMs how long a transaction stays open, if the producer has a transactional.id
      */
-    public record Workload(List<String> topics, Contents contents, int producers, boolean isReadBack, long transactionMs) {
+    public record Workload(
+            List<String> topics, Contents contents, int producers, boolean isReadBack, long transactionMs) {
         /** Returns a workload in which one producer sends records without keys. */
         public static Workload of(String topic, int recordBytes) {
             Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));

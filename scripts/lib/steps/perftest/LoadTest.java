@@ -20,8 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
@@ -531,7 +529,8 @@ public final class LoadTest {
         if (remainder.summary().latencies().hasValues()) {
             listener.onRemainder(remainder);
         }
-        LoadSummary summary = meter.summarize(endNanos, reader.map(this::readBack).orElse(null), isInterrupted);
+        LoadSummary summary =
+                meter.summarize(endNanos, reader.map(this::readBack).orElse(null), isInterrupted);
 
         // The records' timestamps come from the wall clock, which may have been set back during the run.
         long untilMs = Math.max(System.currentTimeMillis(), startMs + (long) (summary.seconds() * 1000) + 1);
@@ -553,8 +552,7 @@ public final class LoadTest {
         double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
         long records = finished.records;
         double mbPerSec = finished.bytes / LoadSummary.BYTES_PER_MB / seconds;
-        return new LoadSummary.ReadBack(
-                records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
+        return new LoadSummary.ReadBack(records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
     }
 
     private int countUnread() {
@@ -563,7 +561,6 @@ public final class LoadTest {
         reader.ifPresent(consumer -> consumer.removeSeen(unread));
         return unread.cardinality();
     }
-
 
     /** A stall doesn't move the schedule, so the producer catches up. Without a rate, all records are due at once. */
     private record Schedule(long startNanos, double rate, long count, long lengthNanos) {

@@ -1,7 +1,6 @@
 package scripts.lib.steps.perftest;
 
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -58,5 +57,4 @@ class MeasurementOptions {
         var ledgerFile = Optional.ofNullable(ledger).map(File::toPath);
         return new LoadSettings.Recording(Duration.ofMillis(intervalMs), Optional.ofNullable(hdrLog), ledgerFile);
     }
-
 }

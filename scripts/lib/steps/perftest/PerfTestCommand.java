@@ -1,6 +1,5 @@
 package scripts.lib.steps.perftest;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.DateTimeException;
 import java.time.Duration;

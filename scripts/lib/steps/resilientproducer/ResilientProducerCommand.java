@@ -133,7 +133,6 @@ public class ResilientProducerCommand implements Callable<Integer> {
                         + " RUN/PRODUCER/NUMBER.")
         String runId = SendSettings.Identity.newRunId();
 
-
         @Option(
                 names = "--producer-id",
                 paramLabel = "ID",

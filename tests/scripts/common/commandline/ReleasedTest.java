@@ -7,7 +7,6 @@ import java.io.*;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.nio.file.Files;
@@ -15,15 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.*;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.*;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.regex.*;
-import java.util.regex.Pattern;
 import java.util.stream.*;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
@@ -46,7 +39,6 @@ import scripts.lib.experiments.scenario.LabScenario;
 import support.PlantedBrokers;
 import support.Repository;
 import support.TestCluster;
-import toolkit.ContractTest;
 
 /** Opens the data that releases have stored. Each release has a directory in tests/released. */
 class ReleasedTest {
@@ -63,7 +55,6 @@ class ReleasedTest {
         }
     }
 
-
     static List<Path> scenarios() throws IOException {
         return all("scenario.txt");
     }
@@ -79,8 +70,6 @@ class ReleasedTest {
     static List<Path> clusters() throws IOException {
         return all("cluster");
     }
-
-
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scenarios")

@@ -10,13 +10,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -56,9 +54,7 @@ class StandaloneEffectsTest {
     void perfBuildsRecordsFromItsOptions() throws Exception {
         Path payloads = Files.writeString(directory.resolve("payloads"), "a;b");
 
-        perf(
-                        "--keys 2 --payload-delimiter ; --payload-file",
-                        payloads.toString())
+        perf("--keys 2 --payload-delimiter ; --payload-file", payloads.toString())
                 .exits(Cli.OK);
 
         assertEquals(
@@ -79,7 +75,6 @@ class StandaloneEffectsTest {
         perf(options + " --random-seed 1").exits(Cli.OK);
         assertNotEquals(defaultKeys, keys());
     }
-
 
     @Test
     void perfWaitsForItsStartTime() throws Exception {

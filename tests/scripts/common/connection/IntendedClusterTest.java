@@ -182,7 +182,6 @@ class IntendedClusterTest {
 
     @ParameterizedTest
     @CsvSource({
-        "wait 1s, --wait-duration=9s, --wait-duration",
         "set timeouts fast, --records=1, the scenario's 'set timeouts'",
         "set acks 1, --producer-command=true, the scenario's 'set acks'",
         "set rate 5, --producer-command=true, the scenario's 'set rate'"
@@ -195,17 +194,29 @@ class IntendedClusterTest {
         assertTrue(err.startsWith("Warning: " + unused + " has no effect, because "), err);
     }
 
+    @Test
+    void theLabRejectsAWaitDurationWithoutAnEffect() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "wait 1s\n");
+
+        String err = TestCluster.run(Lab::run, "--runtime=external", "--scenario=" + scenario, "--wait-duration=9s")
+                .exits(Cli.USAGE)
+                .err();
+
+        assertTrue(err.startsWith("--wait-duration has no effect, because "), err);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "--output-command=true, --id-in-header=id",
         "--output-command=true, --output-schema=a.avsc",
         "--registry=http://localhost:1, --output-schema=a.avsc"
     })
-    void crashTestWarnsAboutAnOptionWithoutAnEffect(String mode, String option) {
+    void crashTestRejectsAnOptionWithoutAnEffect(String mode, String option) {
         String err = TestCluster.run(CrashTest::run, "--input=a", mode, option, "--rate=0", "--", "true")
+                .exits(Cli.USAGE)
                 .err();
 
-        assertTrue(err.startsWith("Warning: " + option.split("=")[0] + " has no effect, because "), err);
+        assertTrue(err.startsWith(option.split("=")[0] + " has no effect, because "), err);
     }
 
     @ParameterizedTest

@@ -160,7 +160,9 @@ public class QuorumLossTest {
                         asked.of("group coordinator").get(second)),
                 asked.toString());
         assertTrue(
-                asked.of("describe topics", ProbeAnswer.NO_NODE).detail().endsWith("of the in-sync ones. Without a controller, this metadata can't be updated."),
+                asked.of("describe topics", ProbeAnswer.NO_NODE)
+                        .detail()
+                        .endsWith("of the in-sync ones. Without a controller, this metadata can't be updated."),
                 asked.toString());
     }
 

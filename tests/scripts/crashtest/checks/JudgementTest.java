@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -37,6 +36,7 @@ import scripts.crashtest.run.Families;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.events.Event;
+import support.CrashCells;
 
 /** Covers the histories that CrashTestSimulationTest doesn't generate. */
 class JudgementTest {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -15,6 +14,7 @@ import scripts.crashtest.faults.eachcall.TestedPoint;
 import scripts.crashtest.history.Compare;
 import scripts.crashtest.history.Entry;
 import scripts.lib.core.events.Event;
+import support.CrashCells;
 
 /** Covers applications with several outputs, and the test of the checks themselves. */
 class OutputRolesTest {

@@ -75,7 +75,7 @@ class CrashTrialsTest {
 
     private static CrashTrials newTrials() throws Exception {
         Command command = CommandLine.populateCommand(new Command(), "--input", "in", "--output", "out", "--", "true");
-        return new CrashTrials((args, cluster) -> Cli.OK, new Cli.Common(), command.options, Optional.empty(), true);
+        return new CrashTrials((args, cluster) -> Cli.OK, new Cli.Common(), command.options, Optional.empty());
     }
 
     private static final class Command {

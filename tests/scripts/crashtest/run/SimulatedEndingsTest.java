@@ -3,7 +3,6 @@ package scripts.crashtest.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +12,7 @@ import scripts.crashtest.app.RunState;
 import scripts.crashtest.calls.Treatment;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
+import support.CrashCells;
 import support.Inputs;
 
 /** Covers runs that end early, applications that skip records at a restart, and faults with a count. */

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -27,6 +26,7 @@ import scripts.crashtest.run.Design.Bug;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.engine.LabJournal;
+import support.CrashCells;
 import support.Inputs;
 
 /** Checks that each family of faults finds the bug that it is aimed at, and lets a correct application pass. */
@@ -88,7 +88,9 @@ class SimulatedFaultsTest {
 
         Event verdict = Simulation.of(design, "crash app at each call").verdict();
 
-        assertEquals(List.of(results.split(" ")), CrashCells.of(verdict).stream().map(cell -> cell.text("result")).toList());
+        assertEquals(
+                List.of(results.split(" ")),
+                CrashCells.of(verdict).stream().map(cell -> cell.text("result")).toList());
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import support.CrashCells;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,7 @@ import scripts.crashtest.app.WaitReporter;
 import scripts.crashtest.calls.Hook;
 import scripts.crashtest.run.Design.Bug;
 import scripts.lib.core.events.Event;
+import support.CrashCells;
 
 /** Checks the stories of lost records, and the progress that a run shows on its way. */
 class SimulatedStoriesTest {

@@ -33,9 +33,7 @@ class ProbeTableTest {
                 arguments(
                         new ProbeDetail.Quorum(1, 4, 2, 3),
                         "Node 1 is the active controller in epoch 4, with 2 of 3 voters in contact."),
-                arguments(
-                        ProbeDetail.Simple.SENT,
-                        "The record was sent, but acks=0 doesn't confirm its arrival."));
+                arguments(ProbeDetail.Simple.SENT, "The record was sent, but acks=0 doesn't confirm its arrival."));
     }
 
     @ParameterizedTest

@@ -34,8 +34,7 @@ class ExploreReportTest {
     private ExploreReport newReport(String version) throws Exception {
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
         common.out = new PrintWriter(out, true);
-        var texts =
-                new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass", "explore.seed");
+        var texts = new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass");
         return new ExploreReport(common, Messages.of("en", "explore-messages"), texts, junit, 1, version);
     }
 

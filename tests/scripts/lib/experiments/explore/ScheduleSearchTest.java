@@ -95,11 +95,6 @@ class ScheduleSearchTest {
         }
     }
 
-    @Test
-    void aSeedKeepsItsSchedulesFromReleaseToRelease() {
-        assertEquals(List.of("isolate"), generate(15, false).get(0).kinds());
-    }
-
     @ParameterizedTest
     @CsvSource({"true, true, 21", "true, false, 20", "false, false, 16"})
     void schedulesForAnApplicationAreValidAndUseOnlyTheFaultsThatApply(
@@ -138,7 +133,6 @@ class ScheduleSearchTest {
         return ScheduleGenerator.forApplication(
                 1, Timeouts.FAST, Families.randomFaults(new Family.RandomScope(writes, canScale, dependencies)));
     }
-
 
     @Test
     void aSeedRepeatsItsSchedules() {

@@ -472,7 +472,8 @@ class LabMessagesTest {
                         && en.contains("| 1 | kill node 1 | 12:00:10.000 | 2 epoch 4, +2.00 s |"),
                 en);
         assertTrue(
-                en.contains("| # | gap | before the fault | election | leader and ISR | first acknowledgement | sum | producer's |\n"),
+                en.contains("| # | gap | before the fault | election | leader and ISR | first acknowledgement | sum |"
+                        + " producer's |\n"),
                 "all in seconds, and no column without a value: " + en);
         assertTrue(
                 ru.startsWith("| # | \u043e\u0442\u043a\u0430\u0437 | \u0432\u0440\u0435\u043c\u044f |"

@@ -22,8 +22,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -72,7 +70,6 @@ class LabNotebookTest {
         assertTrue(prose.contains("\\[click") && !prose.matches("(?s).*(<b>|[^\\\\]\\[click).*"), prose);
         assertTrue(notebook.contains("It is in `test_topic`, and in __consumer_offsets. x"), notebook);
     }
-
 
     @Test
     void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {

@@ -72,7 +72,7 @@ class ProgramTableTest {
     }
 
     @Test
-    void onlyAPipeGetsTheHeadingsOfEarlierReleases() {
+    void aPipeGetsTheHeadingsOfATerminal() {
         ProgramTable table = new ProgramTable(RUNS);
 
         assertTrue(table.text(TerminalWidth.NO_LIMIT).contains("LONGEST WRITE STALL, S  RESUMED WRITING"));

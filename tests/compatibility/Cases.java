@@ -4,7 +4,6 @@ import static compatibility.Precision.EXACT;
 import static compatibility.Precision.WORDS;
 import static scripts.lib.core.cli.Cli.ALL_FAILED;
 import static scripts.lib.core.cli.Cli.ANOMALY;
-import static scripts.lib.core.cli.Cli.FAILED;
 import static scripts.lib.core.cli.Cli.INCOMPLETE;
 import static scripts.lib.core.cli.Cli.INTERRUPTED;
 import static scripts.lib.core.cli.Cli.MISSED;
@@ -28,7 +27,6 @@ import support.TestCluster;
  *   <li>{@code {node}} is the ID of a node other than the active controller. If a node is down, it is this one.
  *   <li>{@code {controller}} is the ID of the active controller while a node is down.
  *   <li>{@code {not-kafka}} is the address of a server that doesn't speak Kafka's protocol.
- *   <li>{@code {mock}} is the address of the mock brokers, which have the topic "t".
  * </ul>
  */
 final class Cases {
@@ -72,9 +70,8 @@ final class Cases {
     static List<Case> withoutCluster() {
         return List.of(
                 stored("outages {in}/damaged.jsonl").exits(INCOMPLETE),
-                stored("merge-latency {in}/829ca37/perf.hlog {in}/dab7af2/perf.hlog"),
-                stored("grade {in}/829ca37 {in}/dab7af2 --out {out}/grades.html"),
-                stored("report {in}/crash-test --out {out}/report.html"),
+                stored("merge-latency {in}/run/perf.hlog {in}/run/perf.hlog"),
+                stored("grade {in}/run --out {out}/grades.html"),
                 stored("report {in}/history --out {out}/report.html"),
                 measured("crash-test --input in --output out --scenario {in}/crash.txt --out {out} -- sh {in}/app.sh")
                         .exits(ANOMALY),
@@ -85,12 +82,6 @@ final class Cases {
                 Case.of(WORDS, "find-controller -b {not-kafka}").alsoAsJson().exits(UNREACHABLE),
                 Case.of(WORDS, "watch-isr --once -b {not-kafka}").alsoAsJson().exits(UNREACHABLE),
                 Case.of(WORDS, "health -b {not-kafka}").alsoAsJson().exits(UNREACHABLE));
-    }
-
-    static List<Case> reassignment() {
-        return List.of(
-                query("watch-isr --once -b {mock}"),
-                Case.of(WORDS, "watch-isr --once --topic missing -b {mock}").exits(FAILED));
     }
 
     /** The cases that inject faults come last, so that the others see a cluster at rest. */
@@ -180,24 +171,6 @@ final class Cases {
     }
 
     static List<Case> nodeDown() {
-        List<Case> cases = new ArrayList<>(queriesOfDegradedCluster());
-        cases.addAll(List.of(
-                query("health --restart {controller}").exits(REFUSED),
-                query("check-delivery {in}/ledger.jsonl"),
-                query("check-replicas --topic compared" + DATA),
-                measured("probe --topic compared-writes").alsoAsJson()));
-        return cases;
-    }
-
-    static List<Case> portTaken() {
-        List<Case> cases = new ArrayList<>(queriesOfDegradedCluster());
-
-        cases.add(Case.of(WORDS, "start-node {node} --start-command true --timeout 1s")
-                .exits(MISSED));
-        return cases;
-    }
-
-    private static List<Case> queriesOfDegradedCluster() {
         return List.of(
                 query("cluster status" + DATA).exits(UNREACHABLE),
                 query("nodes" + EMBEDDED),
@@ -206,10 +179,14 @@ final class Cases {
                 query("watch-isr --once --topic compared"),
                 query("health").exits(MISSED),
                 Case.of(EXACT, "kill-node controller --kill-command true --no-wait")
-                        .exits(REFUSED));
+                        .exits(REFUSED),
+                query("health --restart {controller}").exits(REFUSED),
+                query("check-delivery {in}/ledger.jsonl"),
+                query("check-replicas --topic compared" + DATA),
+                measured("probe --topic compared-writes").alsoAsJson());
     }
 
-    /** The output depends only on files, so every number is compared. */
+    /** The output depends only on files, so every figure is compared. */
     private static Case stored(String commandLine) {
         return Case.of(EXACT, commandLine).alsoAsJson();
     }
@@ -218,7 +195,7 @@ final class Cases {
     private static Case query(String commandLine) {
         return Case.of(EXACT, commandLine)
                 .alsoAsJson()
-                .ignoring(TextFacts.NUMBERS_IN_SENTENCES, "*Ms", "*.ms", "*.at", "*.lag", "*.LAG", "*.CAUGHT UP");
+                .ignoring("*Ms", "*.ms", "*.at", "*.lag", "*.LAG", "*.CAUGHT UP");
     }
 
     /** The output contains measurements. A busy machine causes additional events, which are ignored. */

@@ -47,10 +47,6 @@ final class Comparison {
      * @param placeholders the value of each placeholder other than {@code {out}} and {@code {unique}}
      */
     List<Difference> compare(Situation situation, Case testCase, Map<String, String> placeholders) throws Exception {
-        if (!isComparable(testCase)) {
-            return List.of();
-        }
-
         List<Output> oldOutputs = run(baseline, testCase, placeholders);
         List<Output> newOutputs = run(candidate, testCase, placeholders);
 
@@ -75,25 +71,6 @@ final class Comparison {
         return oldFacts.missingFrom(newOutput.facts(testCase.precision()), origin);
     }
 
-    /** A new command or option has nothing to be compared with. {@link #compareOptions} reports a removed command. */
-    private boolean isComparable(Case testCase) throws ReflectiveOperationException {
-        for (String line : testCase.commandLines()) {
-            List<String> words = List.of(line.split(" "));
-            String command = words.get(0);
-            if (!baseline.commands().contains(command) || !candidate.commands().contains(command)) {
-                return false;
-            }
-
-            List<String> newOptions = new ArrayList<>(words);
-            newOptions.retainAll(candidate.options(command));
-            newOptions.removeAll(baseline.options(command));
-            if (!newOptions.isEmpty()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     private List<Output> run(Release release, Case testCase, Map<String, String> placeholders) throws Exception {
         List<Output> outputs = new ArrayList<>();
         for (String line : testCase.commandLines()) {
@@ -108,8 +85,7 @@ final class Comparison {
                     expand(line, values),
                     text -> testCase.interruptAt().filter(text::contains).isPresent());
             UnaryOperator<String> normalize = text -> text.replace(unique, "{unique}");
-            outputs.add(new Output(
-                    run.code(), normalize.apply(run.out()), normalize.apply(run.err()), readFiles(out, normalize)));
+            outputs.add(new Output(run.code(), normalize.apply(run.out()), readFiles(out, normalize)));
         }
         return outputs;
     }

@@ -73,12 +73,9 @@ class ComparisonTest {
     }
 
     @Test
-    void sentencesMayBeRewordedButKeepTheirNumbers() throws IOException {
+    void sentencesMayBeReworded() throws IOException {
         assertEquals(List.of(), compare(EXACT, "PASS: all 30 are there.", "PASS: the log has 30 records."));
         assertEquals(List.of(), compare(EXACT, "{'note':'it was mended anew'}", "{'note':'the link was healed'}"));
-        assertEquals(
-                List.of("numbers in sentences: 5.21 -> 0.24"),
-                compare(EXACT, "Writes stalled for 5.21 s.", "Writes stalled for 0.24 s."));
     }
 
     @Test
@@ -120,23 +117,12 @@ class ComparisonTest {
 
     @Test
     void filesAndTheirJsonAreCompared() throws IOException {
-        Output before = new Output(0, "", "", Map.of("report.html", "", "verdict.json", "{\n\"verdict\": \"pass\"\n}"));
-        Output after = new Output(0, "", "", Map.of("verdict.json", "{\"verdict\": \"ok\"}"));
+        Output before = new Output(0, "", Map.of("report.html", "", "verdict.json", "{\n\"verdict\": \"pass\"\n}"));
+        Output after = new Output(0, "", Map.of("verdict.json", "{\"verdict\": \"ok\"}"));
 
         assertEquals(
                 List.of("files: report.html -> (nothing)", "verdict.json object[].verdict: pass -> ok"),
                 compare(Case.of(WORDS), before, after).stream().sorted().toList());
-    }
-
-    @Test
-    void numbersOnStderrAndInTheHtmlReportAreCompared() throws IOException {
-        String report = "<script type=\"application/json\" id=\"data\">{\"gaps\":[1,%s]}</script>";
-        Output before = new Output(0, "", "5 records are lost.", Map.of("report.html", report.formatted("6.5")));
-        Output after = new Output(0, "", "Lost 4 records.", Map.of("report.html", report.formatted("0.5")));
-
-        assertEquals(
-                List.of("numbers in sentences: 5 -> 4", "report.html numbers: 6.5 -> 0.5"),
-                compare(Case.of(EXACT), before, after));
     }
 
     @Test
@@ -151,7 +137,7 @@ class ComparisonTest {
 
     @Test
     void exitCodesMustMatchEachOtherAndTheCase() throws IOException {
-        Output usageError = new Output(2, "", "", Map.of());
+        Output usageError = new Output(2, "", Map.of());
 
         assertEquals(List.of("exit code: 0 -> 2"), compare(Case.of(WORDS), printed(""), usageError));
         assertEquals(List.of(), compare(Case.of(WORDS).exits(2), usageError, usageError));
@@ -161,7 +147,7 @@ class ComparisonTest {
     }
 
     @Test
-    void hiddenOptionsShortNamesAndAritiesAreCompared() {
+    void shortNamesAndAritiesAreComparedButHiddenOptionsAreNot() {
         CommandSpec before = CommandSpec.create()
                 .addOption(OptionSpec.builder("-t", "--topic").arity("1").build())
                 .addOption(OptionSpec.builder("--hold").arity("1").hidden(true).build());
@@ -170,7 +156,7 @@ class ComparisonTest {
                 .addOption(OptionSpec.builder("--new").build());
 
         assertEquals(
-                List.of("-t arity: 1 -> (nothing)", "--topic arity: 1 -> 1..*", "--hold arity: 1 -> (nothing)"),
+                List.of("-t arity: 1 -> (nothing)", "--topic arity: 1 -> 1..*"),
                 withoutOrigin(OptionFacts.of(before).missingFrom(OptionFacts.of(after), "")));
     }
 
@@ -206,7 +192,7 @@ class ComparisonTest {
 
     /** The tests write JSON with single quotes, which need no escaping. */
     private static Output printed(String stdout) {
-        return new Output(0, stdout.replace('\'', '"'), "", Map.of());
+        return new Output(0, stdout.replace('\'', '"'), Map.of());
     }
 
     private static List<String> withoutOrigin(List<Difference> differences) {

@@ -26,20 +26,15 @@ import scripts.common.connection.ReachTest;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.steps.watchisr.Snapshot;
-import support.PlantedBrokers;
 import support.Repository;
 import support.TestCluster;
 
-/**
- * Runs the latest release next to the working tree, and fails if a stable interface differs. Set
- * {@code KRAFT_LAB_BASELINE} to a commit to replace the release, or {@code KRAFT_LAB_CANDIDATE} to replace the working
- * tree.
- */
+/** Runs the latest release next to the working tree, and fails if an interface in its manual differs. */
 @Tag("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
-    /** After a release, update this commit, and remove the intended differences and the {@link Change} tests. */
-    static final String LATEST_RELEASE = "cfab0368";
+    /** After a release, update this commit, and clear the intended differences. */
+    private static final String LATEST_RELEASE = "b3b9fad7";
 
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 
@@ -49,8 +44,6 @@ class CompatibilityTest {
     /** The test runner truncates a longer failure message. */
     private static final int MAX_LINES_IN_MESSAGE = 100;
 
-    private final Optional<String> baselineCommit = variable("KRAFT_LAB_BASELINE");
-    private final Optional<String> candidateCommit = variable("KRAFT_LAB_CANDIDATE");
     private final Map<String, String> placeholders = new HashMap<>();
 
     private Release baseline;
@@ -66,13 +59,12 @@ class CompatibilityTest {
 
     @BeforeAll
     void buildReleases() throws Exception {
-        assumeTrue(
-                ReleaseBuild.resolve(LATEST_RELEASE).isPresent(),
-                "This checkout has no git history with the release " + LATEST_RELEASE + ".");
+        Optional<String> commit = ReleaseBuild.resolve(LATEST_RELEASE);
+        assumeTrue(commit.isPresent(), "This checkout has no git history with the release " + LATEST_RELEASE + ".");
 
-        baseline = build(baselineCommit.orElse(LATEST_RELEASE));
-        Release candidate = candidateCommit.isPresent() ? build(candidateCommit.get()) : Release.ofWorkingTree();
-        comparison = new Comparison(baseline, candidate, Files.createTempDirectory(TestCluster.HOME, "outputs"));
+        baseline = Release.of(new ReleaseBuild(commit.orElseThrow()).classPath());
+        Path outputDirectory = Files.createTempDirectory(TestCluster.HOME, "outputs");
+        comparison = new Comparison(baseline, Release.ofWorkingTree(), outputDirectory);
         intended = new IntendedDifferences(Files.readString(Repository.ROOT.resolve(INTENDED_DIFFERENCES)));
 
         Path inputDirectory = Files.createTempDirectory(TestCluster.HOME, "inputs");
@@ -128,35 +120,14 @@ class CompatibilityTest {
 
     @Test
     @Order(4)
-    void outputIsCompatibleDuringAReassignment() throws Exception {
-        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            brokers.isr = List.of(1, 2);
-            brokers.adding = List.of(3);
-            placeholders.put("{mock}", brokers.address());
-            assertCompatible(Situation.REASSIGNMENT, Cases.reassignment());
-        }
-    }
-
-    @Test
-    @Order(5)
     void outputIsCompatibleOnAHealthyCluster() throws Exception {
         assertCompatible(Situation.HEALTHY, Cases.healthy());
     }
 
     @Test
-    @Order(6)
+    @Order(5)
     void outputIsCompatibleWithANodeDown() throws Exception {
         assertCompatible(Situation.NODE_DOWN, Cases.nodeDown());
-    }
-
-    @Test
-    @Order(7)
-    void outputIsCompatibleWithAnotherKafkaOnADeadNodesPort() throws Exception {
-        establish(Situation.NODE_DOWN);
-        try (AutoCloseable otherKafka =
-                new ReachTest.Planted(ReachTest.Kind.LOST, "nowhere.invalid", NodeSpec.clientPort(targetNode))) {
-            assertCompatible(Situation.PORT_TAKEN, Cases.portTaken());
-        }
     }
 
     private void assertCompatible(Situation situation, List<Case> cases) throws Exception {
@@ -184,11 +155,7 @@ class CompatibilityTest {
     private void assertNone(Situation situation, List<Difference> differences) {
         List<String> problems = new ArrayList<>();
         differences.forEach(difference -> problems.add(difference.toString()));
-
-        // The list describes the working tree and the latest release, so other pairs needn't have its differences.
-        if (baselineCommit.isEmpty() && candidateCommit.isEmpty()) {
-            intended.unused(situation).forEach(pattern -> problems.add("This entry matches nothing: " + pattern));
-        }
+        intended.unused(situation).forEach(pattern -> problems.add("This entry matches nothing: " + pattern));
 
         String list = String.join("\n", problems);
         if (problems.size() > MAX_LINES_IN_MESSAGE) {
@@ -201,7 +168,7 @@ class CompatibilityTest {
 
     /** Brings the cluster into a situation, and waits until it is at rest. */
     private void establish(Situation situation) throws Exception {
-        if (situation == Situation.NO_CLUSTER || situation == Situation.REASSIGNMENT) {
+        if (situation == Situation.NO_CLUSTER) {
             return;
         }
 
@@ -248,15 +215,5 @@ class CompatibilityTest {
         try (Admin admin = TestCluster.admin()) {
             return admin.listTopics().names().get();
         }
-    }
-
-    private static Release build(String revision) throws Exception {
-        String commit =
-                ReleaseBuild.resolve(revision).orElseThrow(() -> new AssertionError("Unknown commit: " + revision));
-        return Release.of(new ReleaseBuild(commit).classPath());
-    }
-
-    private static Optional<String> variable(String name) {
-        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 }

@@ -3,7 +3,6 @@ package compatibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,6 +21,8 @@ final class Inputs {
      */
     private static final Path BUSY_MACHINE = Repository.ROOT.resolve("tests/compatibility/busy-machine.jsonl");
 
+    private static final Path STORED = Repository.ROOT.resolve("tests/released/b3b9fad");
+
     /** The baseline runs these, so the candidate has to read the baseline's ledgers. */
     private static final List<String> CLIENTS = List.of(
             "resilient-producer --topic compared --count 30 --rate 500 --ledger {in}/ledger.jsonl",
@@ -39,21 +40,12 @@ final class Inputs {
 
     /** Creates the inputs that need no cluster, and returns the names of the directories that contain a run. */
     List<String> createFiles() throws Exception {
-        List<String> runs = new ArrayList<>();
-        for (Path release : list(Repository.ROOT.resolve("tests/released"))) {
-            if (Files.isDirectory(release.resolve("run"))) {
-                String name = release.getFileName().toString();
-                copyFiles(release.resolve("run"), directory.resolve(name));
-                runs.add(name);
-            }
-        }
-
+        copyFiles(STORED.resolve("run"), directory.resolve("run"));
         Files.copy(
                 BUSY_MACHINE, Files.createDirectory(directory.resolve("busy")).resolve("events.jsonl"));
         Path failover = PlantedRun.controllerKilled().memberKilled().write(directory.resolve("failover"));
         PlantedRun dataLoss = new PlantedRun().boot("fast", "all", 0).writes(3);
         dataLoss.cutPower(4).start(1, 2, 3).writes(3).finishWithChecks(5, 0).write(directory.resolve("data-loss"));
-        runs.addAll(List.of("busy", "failover", "data-loss"));
 
         String events = Files.readString(failover);
         String guess = """
@@ -62,13 +54,12 @@ final class Inputs {
         Files.writeString(directory.resolve("guessed.jsonl"), guess + events);
         Files.writeString(directory.resolve("damaged.jsonl"), events + "not JSON\n");
         createCrashTestFiles();
-        return runs;
+        return List.of("run", "busy", "failover", "data-loss");
     }
 
     /** The application commits before it writes, so the crash loses records. */
     private void createCrashTestFiles() throws Exception {
-        copyFiles(Repository.ROOT.resolve("tests/released/a52463e/crash-test"), directory.resolve("crash-test"));
-        copyFiles(Repository.ROOT.resolve("tests/released/7785764/crash-test-ids"), directory.resolve("history"));
+        copyFiles(STORED.resolve("crash-test-points"), directory.resolve("history"));
         Files.writeString(directory.resolve("crash.txt"), "set nodes 1\ncrash app with writes held for 1s\n");
         Files.writeString(
                 directory.resolve("app.sh"),

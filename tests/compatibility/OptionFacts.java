@@ -6,13 +6,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Extracts facts from a command's picocli model, which includes the hidden options. */
+/** Extracts facts from a command's picocli model, without the hidden options, which no manual shows. */
 final class OptionFacts {
     private OptionFacts() {}
 
     static Facts of(CommandSpec model) {
         Facts facts = new Facts();
         for (OptionSpec option : model.options()) {
+            if (option.hidden()) {
+                continue;
+            }
+
             for (String name : option.names()) {
                 add(facts, name, option);
             }

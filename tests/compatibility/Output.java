@@ -3,26 +3,17 @@ package compatibility;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The result of one command.
  *
  * @param files the text of each file that the command wrote, by name
  */
-record Output(int exitCode, String stdout, String stderr, Map<String, String> files) {
-    private static final Pattern REPORT_DATA = Pattern.compile("<script [^>]*id=\"data\">([^<]*)");
-
+record Output(int exitCode, String stdout, Map<String, String> files) {
     Facts facts(Precision precision) throws IOException {
         Facts facts = new Facts();
         facts.add("exit code", exitCode);
         addStdout(facts, precision);
-
-        // Programs don't depend on the wording of stderr, but some commands print their figures there.
-        if (precision == Precision.EXACT) {
-            Precision.numbersIn(stderr).forEach(number -> facts.add(TextFacts.NUMBERS_IN_SENTENCES, number));
-        }
 
         for (Map.Entry<String, String> file : files.entrySet()) {
             addFile(facts, precision, file.getKey(), file.getValue());
@@ -49,13 +40,6 @@ record Output(int exitCode, String stdout, String stderr, Map<String, String> fi
             json.add(List.of(text));
         } else if (name.endsWith(".jsonl")) {
             json.add(text.lines().filter(line -> !line.isBlank()).toList());
-        }
-
-        // The structure of the HTML report's data is internal, so only its numbers are compared.
-        Matcher reportData = REPORT_DATA.matcher(text);
-        if (precision == Precision.EXACT && reportData.find()) {
-            String data = reportData.group(1).replace(',', ' ');
-            Precision.numbersIn(data).forEach(number -> facts.add(name + " numbers", number));
         }
     }
 

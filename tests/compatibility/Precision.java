@@ -3,10 +3,7 @@ package compatibility;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Decides which values of an output are compared. Names and types are compared at every precision. */
 enum Precision {
@@ -20,8 +17,6 @@ enum Precision {
     private static final Pattern ENUMERATED =
             Pattern.compile("[a-z]+([_=-][a-z]+)*( [a-z=-]+(=\\d)?)?|[A-Z_]+|([A-Z][a-z]+)+");
 
-    private static final Pattern NUMBER = Pattern.compile("\\d+([.,:]\\d+)*");
-
     private static final Pattern TIME_IN_BASE_36 = Pattern.compile("[a-z]{8}$");
 
     /** Longer text is a sentence, which may be reworded. */
@@ -34,12 +29,7 @@ enum Precision {
                     .filter(ENUMERATED.asMatchPredicate())
                     .filter(word -> !containsTime(word, Instant.now()));
         }
-        if (text.split(" ").length <= MAX_WORDS_OF_A_VALUE) {
-            return Optional.of(text);
-        }
-
-        String numbers = numbersIn(text).sorted().collect(Collectors.joining(" "));
-        return numbers.isEmpty() ? Optional.empty() : Optional.of(numbers);
+        return Optional.of(text).filter(value -> value.split(" ").length <= MAX_WORDS_OF_A_VALUE);
     }
 
     /** The IDs of runs and some names of topics end with the time in base 36, which sometimes has no digit. */
@@ -54,9 +44,5 @@ enum Precision {
     /** Returns the suffix that identifies an element of a list in a subject. */
     String position(int index) {
         return this == EXACT ? "[" + index + "]" : "[]";
-    }
-
-    static Stream<String> numbersIn(String text) {
-        return NUMBER.matcher(text).results().map(MatchResult::group);
     }
 }

@@ -12,7 +12,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,6 @@ final class Release {
     private final ClassLoader loader;
     private final String classPath;
     private final Map<String, Alias> aliases = new LinkedHashMap<>();
-    private final Map<String, CommandSpec> models = new HashMap<>();
 
     private Release(ClassLoader loader, String classPath) throws IOException {
         this.loader = loader;
@@ -68,16 +66,9 @@ final class Release {
     }
 
     CommandSpec model(String command) throws ReflectiveOperationException {
-        if (!models.containsKey(command)) {
-            Constructor<?> constructor = script(command).getDeclaredConstructor();
-            constructor.setAccessible(true);
-            models.put(command, new CommandLine(constructor.newInstance()).getCommandSpec());
-        }
-        return models.get(command);
-    }
-
-    Set<String> options(String command) throws ReflectiveOperationException {
-        return model(command).optionsMap().keySet();
+        Constructor<?> constructor = script(command).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return new CommandLine(constructor.newInstance()).getCommandSpec();
     }
 
     /**
@@ -139,12 +130,7 @@ final class Release {
     }
 
     private Class<?> script(String command) throws ClassNotFoundException {
-        String className = aliases.get(command).className();
-        try {
-            return loader.loadClass("scripts." + className);
-        } catch (ClassNotFoundException inDefaultPackage) {
-            return loader.loadClass(className);
-        }
+        return loader.loadClass("scripts." + aliases.get(command).className());
     }
 
     /** Hides the working tree and its libraries from a release. Picocli is shared, so that its model can be read. */

@@ -25,9 +25,6 @@ final class ReleaseBuild {
 
     private static final String ALL_COMMANDS = "scripts/all/AllCommands.java";
 
-    /** In a release without the file above, this script's jar contains all other scripts and the catalog. */
-    private static final String COMPLETION = "scripts/Completion.java";
-
     private final String commit;
     private final Path jar;
     private final Path libraryList;
@@ -78,16 +75,15 @@ final class ReleaseBuild {
     private static List<String> build(Path sources) throws IOException, InterruptedException {
         String cache = "JBANG_CACHE_DIR=" + sources.resolve("jbang-cache");
         String jbang = Repository.ROOT.resolve("jbang").toString();
-        String script = Files.exists(sources.resolve(ALL_COMMANDS)) ? ALL_COMMANDS : COMPLETION;
         Stream<String> options = Stream.concat(
                 Stream.of("-proc:none"), Jvm.LIGHTWEIGHT_OPTIONS.stream().map(option -> "-J" + option));
         List<String> build = new ArrayList<>(List.of("env", cache, jbang, "build"));
         options.forEach(option -> build.add("--compile-option=" + option));
-        build.add(script);
+        build.add(ALL_COMMANDS);
         run(sources, build.toArray(String[]::new)).exits(0);
 
-        Run info =
-                run(sources, "env", cache, jbang, "info", "classpath", script).exits(0);
+        Run info = run(sources, "env", cache, jbang, "info", "classpath", ALL_COMMANDS)
+                .exits(0);
         return List.of(info.out().strip().split(File.pathSeparator));
     }
 

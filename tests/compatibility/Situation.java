@@ -10,16 +10,10 @@ enum Situation {
     /** The commands read stored files, or fail before they reach a cluster. */
     NO_CLUSTER,
 
-    /** Mock brokers report that a reassignment is adding a replica to each partition. */
-    REASSIGNMENT,
-
     HEALTHY,
 
     /** A node other than the active controller is dead and fenced. */
-    NODE_DOWN,
-
-    /** In addition, a broker of another cluster listens on the dead node's port. */
-    PORT_TAKEN;
+    NODE_DOWN;
 
     @Override
     public String toString() {

@@ -9,8 +9,6 @@ import java.util.regex.Pattern;
 
 /** Extracts facts from the text that programs depend on: tables, verdicts, and a few lines with a fixed format. */
 final class TextFacts {
-    static final String NUMBERS_IN_SENTENCES = "numbers in sentences";
-
     /** Group 1 of each pattern is the stable part of a line. */
     private static final List<Pattern> STABLE_LINES = List.of(
             Pattern.compile("(\\d+)"), // find-controller
@@ -109,10 +107,6 @@ final class TextFacts {
                 facts.add("line", precision == Precision.EXACT ? stable.group(1) : maskNumbers(stable.group(1)));
                 return;
             }
-        }
-
-        if (precision == Precision.EXACT) {
-            Precision.numbersIn(line).forEach(number -> facts.add(NUMBERS_IN_SENTENCES, number));
         }
     }
 

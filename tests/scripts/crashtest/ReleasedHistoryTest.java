@@ -92,7 +92,8 @@ class ReleasedHistoryTest {
                 "18f7ec8/crash-test-traces",
                 "a9c9444/crash-test-timeouts",
                 "2b2f54e/crash-test-keyed",
-                "cfab036/crash-test-updates"
+                "cfab036/crash-test-updates",
+                "b3b9fad/crash-test-points"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);

@@ -1,12 +1,10 @@
 package scripts.lib.steps.killnode;
 
-import static scripts.lib.core.util.ExitCodes.USAGE;
-
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.HelpLayout;
-import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
 public class AccessOptions {
@@ -51,12 +49,12 @@ public class AccessOptions {
         return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
     }
 
-    public void rejectUnused() {
+    public void warnAboutUnused(Consumer<String> warnings) {
         if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
-            throw new Exit(USAGE, "--runtime has no effect, because your own commands control the nodes. Remove it.");
+            warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
         }
         if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-            throw new Exit(USAGE, "--data-dir has no effect, because it applies only to embedded nodes. Remove it.");
+            warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
         }
     }
 

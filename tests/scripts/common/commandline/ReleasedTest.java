@@ -127,6 +127,20 @@ class ReleasedTest {
     }
 
     @Test
+    void theEventFilesOfTheStepsAreReadWhole() throws Exception {
+        List<String> files;
+        try (Stream<Path> steps = Files.list(Repository.ROOT.resolve("tests/released/b3b9fad/steps"))) {
+            files = steps.map(step -> step.resolve("events.jsonl").toString()).toList();
+        }
+
+        TestCluster.Run outages =
+                TestCluster.run(Outages::run, files.toArray(String[]::new)).exits(0);
+
+        assertTrue(outages.out().contains("kill node "), outages.out());
+        assertEquals("", outages.err());
+    }
+
+    @Test
     void aCrashTestWithoutAHistoryKeepsItsVerdict() throws Exception {
         Path run = copy(Repository.ROOT.resolve("tests/released/a52463e/crash-test"), temp.resolve("run"), "");
         Event verdict = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
@@ -135,6 +149,17 @@ class ReleasedTest {
 
         String page = Files.readString(run.resolve("report.html"));
         assertTrue(page.contains(verdict.text("text")) && page.contains("Rejected write"), page);
+    }
+
+    @Test
+    void aVerdictWithCrashPointsKeepsItsTable() throws Exception {
+        Path run = copy(Repository.ROOT.resolve("tests/released/b3b9fad/crash-test-points"), temp.resolve("run"), "");
+        Files.delete(run.resolve("history.jsonl"));
+
+        TestCluster.run(Report::run, run.toString()).exits(0);
+
+        String page = Files.readString(run.resolve("report.html"));
+        assertTrue(page.contains("Crash points") && page.contains("write to invoices"), page);
     }
 
     @ParameterizedTest(name = "{0}")

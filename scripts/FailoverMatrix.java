@@ -145,7 +145,7 @@ public class FailoverMatrix implements Callable<Integer> {
                 !isRateGiven || choice.rateOfRuns() > 0,
                 "--rate applies only to the built-in producer. Remove either --rate or "
                         + (choice.hasPrograms() ? "--programs." : "--producer-command."));
-        accessOptions.rejectUnused();
+        accessOptions.warnAboutUnused(common::say);
         if (list && common.json) {
             throw Cli.unusedOption("--json", "--list prints only text");
         }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 0e6194ee
+// The formatter notices an edit by this checksum: 278f9aeb
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -190,7 +190,7 @@ public class KillNode implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.rejectUnused();
+        accessOptions.warnAboutUnused(output::say);
         Injector injector = accessOptions
                 .access()
                 .withOtherContainers()
@@ -2568,14 +2568,12 @@ public class KillNode implements Callable<Integer> {
             return new Access(isEmbedded ? RuntimeKind.EMBEDDED : kind, dataDir, killCommand, startCommand);
         }
 
-        public void rejectUnused() {
+        public void warnAboutUnused(Consumer<String> warnings) {
             if (hasCommands() && (kind == RuntimeKind.EMBEDDED || kind == RuntimeKind.DOCKER)) {
-                throw new Exit(
-                        USAGE, "--runtime has no effect, because your own commands control the nodes. Remove it.");
+                warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
             }
             if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-                throw new Exit(
-                        USAGE, "--data-dir has no effect, because it applies only to embedded nodes. Remove it.");
+                warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
             }
         }
 

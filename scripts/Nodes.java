@@ -56,7 +56,7 @@ public class Nodes implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.rejectUnused();
+        accessOptions.warnAboutUnused(common::say);
         NodeRuntime runtime = new NodeControl(accessOptions.access().withOtherContainers(), common).runtime();
         if (runtime.kind() != RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
         boolean isHidden = runtime.kind() == RuntimeKind.EMBEDDED

@@ -68,7 +68,7 @@ class SecretOptionsTest {
     private static final Map<String, String> EXEMPT = Map.of(
             "It names something that the output has to show.",
             "--topic --output-topic --input --output --create-topic --group --processed-group --transactional-id"
-                    + " --member --student --again --racks --restart --id-in-header --ignore-field --producer-id --run"
+                    + " --member --student --again --racks --restart --id-in-header --ignore-field --producer-id"
                     + " --run-id TOPIC NODE",
             "It names a file.",
             "--scenario --preload --input-schema --output-schema RUN FILE",

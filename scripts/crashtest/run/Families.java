@@ -47,7 +47,7 @@ public final class Families {
             remarks());
 
     /** If no fault claims a line, the first one with its keyword parses it, so the lab's order comes first. */
-    static final List<Fault> FAULTS = Stream.concat(
+    public static final List<Fault> FAULTS = Stream.concat(
                     FaultCatalog.all().stream(), Families.<Fault>collect(Family::faults).stream())
             .distinct()
             .toList();

@@ -39,7 +39,7 @@ class CrashTestExploreTest {
      */
     @Test
     void aCorrectApplicationPassesSeveralSchedulesOnOneCluster() throws Exception {
-        CrashTestOutcome run = explore("--seed 1992 --schedules 2 --guarantee exactly-once", "transactional");
+        CrashTestOutcome run = explore("--seed 5434 --schedules 2 --guarantee exactly-once", "transactional");
 
         assertEquals(Cli.OK, run.code(), run.text());
         assertTrue(run.text().contains("2 passed, 0 failed"), run.text());

@@ -124,7 +124,7 @@ public class KillNodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        accessOptions.rejectUnused();
+        accessOptions.warnAboutUnused(output::say);
         Injector injector = accessOptions
                 .access()
                 .withOtherContainers()

@@ -196,7 +196,7 @@ class IntendedClusterTest {
 
     @Test
     void theLabRejectsAWaitDurationWithoutAnEffect() throws Exception {
-        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "wait 1s\n");
+        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "wait 1s\nkill 3\n");
 
         String err = TestCluster.run(Lab::run, "--runtime=external", "--scenario=" + scenario, "--wait-duration=9s")
                 .exits(Cli.USAGE)

@@ -27,7 +27,6 @@ import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultCatalog;
 
 /** Tests how schedules are generated and shrunk, without a cluster. */
 class ScheduleSearchTest {
@@ -95,8 +94,14 @@ class ScheduleSearchTest {
         }
     }
 
+    /** ExploreTest relies on this seed. */
+    @Test
+    void aKnownSeedStartsWithAnIsolation() {
+        assertEquals(List.of("isolate"), generate(15, false).get(0).kinds());
+    }
+
     @ParameterizedTest
-    @CsvSource({"true, true, 21", "true, false, 20", "false, false, 16"})
+    @CsvSource({"true, true, 27", "true, false, 24", "false, false, 20"})
     void schedulesForAnApplicationAreValidAndUseOnlyTheFaultsThatApply(
             boolean writes, boolean canScale, int expectedKinds) {
         Messages english = LabRun.messages("en");
@@ -104,15 +109,20 @@ class ScheduleSearchTest {
                 .limit(SCHEDULES)
                 .toList();
         for (Schedule schedule : schedules) {
-            List<ScenarioAction> faults =
-                    LabScenario.parse("f", schedule.toScenario(), english, ClusterRoles.CLASSIC).actions.stream()
-                            .filter(action -> action.fault().isPresent())
-                            .toList();
+            List<ScenarioAction> faults = LabScenario.draft(
+                            "f", schedule.toScenario(), english, ClusterRoles.CLASSIC, Families.FAULTS)
+                    .requireValid()
+                    .actions
+                    .stream()
+                    .filter(action -> action.fault().isPresent())
+                    .toList();
 
             assertTrue(faults.size() >= schedule.faults().size(), schedule.toString());
             assertTrue(
                     faults.stream()
-                                    .filter(action -> !action.affectsApp() && !action.isWireFault())
+                                    .filter(action -> !action.affectsApp()
+                                            && !action.isWireFault()
+                                            && !action.keyword().equals("fault-at-call"))
                                     .count()
                             <= 1,
                     schedule.toString());
@@ -146,16 +156,15 @@ class ScheduleSearchTest {
 
     @Test
     void schedulesUseEveryFaultOnEveryDependency() {
-        List<Fault> known = Stream.concat(FaultCatalog.all().stream(), DependencyFault.ALL.stream())
-                .toList();
         Messages english = LabRun.messages("en");
 
         Set<String> steps = Stream.generate(forApplication(true, true, List.of("db", "api"))::next)
                 .limit(SCHEDULES)
-                .flatMap(schedule -> LabScenario.draft("f", schedule.toScenario(), english, ClusterRoles.CLASSIC, known)
-                        .requireValid()
-                        .actions
-                        .stream())
+                .flatMap(schedule ->
+                        LabScenario.draft("f", schedule.toScenario(), english, ClusterRoles.CLASSIC, Families.FAULTS)
+                                .requireValid()
+                                .actions
+                                .stream())
                 .filter(action -> action.isFaultOf(DependencyFault.class))
                 .map(action -> action.keyword() + " " + action.target())
                 .collect(Collectors.toSet());

@@ -438,7 +438,7 @@ public class ProbeTest {
         assertEquals(Set.of(), first, "has hung");
         assertTrue(State.now().topics.contains(TOPIC), run.toString());
         assertEquals(0, run.code(), run.toString());
-        assertFalse(run.out().contains("the cluster had none yet"), run.out());
+        assertFalse(run.out().contains("This check would create"), run.out());
         assertEquals("Using a temporary topic, because the cluster did not describe its topics.\n", run.err());
         nothingIsLeft(before);
     }

@@ -94,7 +94,7 @@ class SharedBuildTest extends LauncherFixture {
         for (ContractTest.Alias alias : ContractTest.scripts()) {
             Map<?, ?> fields = (Map<?, ?>) aliases.get(alias.name());
             assertTrue(
-                    Set.of("script-ref", "description", "group", "arguments", "runtime-options")
+                    Set.of("script-ref", "description", "group", "jvm", "arguments", "runtime-options")
                             .containsAll(fields.keySet()),
                     "the launcher would ignore a field of " + fields);
 

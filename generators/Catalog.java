@@ -19,6 +19,9 @@ import scripts.lib.core.cli.Jvm;
 final class Catalog {
     static final Path FILE = Path.of("jbang-catalog.json");
 
+    /** A script that is run by its file name, and not through the catalog, gets at least these options. */
+    static final String CLEAN_STDOUT_DIRECTIVE = "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS);
+
     private static final Pattern CHOICE =
             Pattern.compile("( *)\"jvm\": \"([^\"]*)\"(?:,\\s*\"runtime-options\": \\[[^]]*])?");
 

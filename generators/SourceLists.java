@@ -236,7 +236,7 @@ final class SourceLists {
     }
 
     private Set<String> linesFor(Path file) throws IOException {
-        Set<String> lines = new HashSet<>();
+        Set<String> lines = new HashSet<>(Set.of(Catalog.CLEAN_STDOUT_DIRECTIVE));
         for (Path source : transitiveDependencies(file)) {
             lines.add(sourceLine(source));
             lines.addAll(resourceLines(source));

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import scripts.lib.core.cli.Jvm;
 
 /**
  * Assembles a standalone script from its package in {@code scripts/lib/steps}. The package's {@code NAMECommand}
@@ -125,7 +124,7 @@ record StandaloneScript(String name, Path directory) {
         header.append(Seal.PLACEHOLDER);
         reasonsByDirective.forEach((directive, reason) -> header.append(reason + directive + "\n"));
         header.append("// These options keep the JVM's own warnings out of the result on stdout.\n");
-        header.append("//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS) + "\n");
+        header.append(Catalog.CLEAN_STDOUT_DIRECTIVE + "\n");
         return header + "//DESCRIPTION " + description() + "\n";
     }
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 278f9aeb
+// The formatter notices an edit by this checksum: c8d8a588
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -2573,7 +2573,8 @@ public class KillNode implements Callable<Integer> {
                 warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
             }
             if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-                warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
+                warnings.accept(
+                        "Warning: --data-dir doesn't choose the nodes, because it applies only to embedded ones.");
             }
         }
 

@@ -41,6 +41,7 @@ public class WatchLeaders implements Callable<Integer> {
     @Option(
             names = "--topic",
             split = " *, *",
+            hideParamSyntax = true,
             paramLabel = "TOPIC,...",
             description = "Watch only these topics (default: all). You can repeat this option.")
     Set<String> topics = new TreeSet<>();

@@ -5,7 +5,7 @@
 # ARCHIVE.few if it exits before it has loaded most of its classes, so that the next run creates a better archive.
 
 # These options make the JVM ignore an outdated archive silently. Java 25 also logs errors about archives that it uses.
-kl_quiet_cds=(-Xshare:auto -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+kl_quiet_cds=(-Xshare:auto -Xlog:disable)
 kl_archive_min_free_mb=100
 
 # With an agent or with other settings for class sharing, a JVM may refuse to start instead of ignoring an archive.

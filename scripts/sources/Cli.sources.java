@@ -1,4 +1,5 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
+//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ArgumentExpander.java
 //SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java

@@ -1,4 +1,5 @@
 // Generated for scripts/lib/steps/perftest/LoadTest.java by './jbang format'. Do not edit.
+//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java

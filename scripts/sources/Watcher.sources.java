@@ -1,4 +1,5 @@
 // Generated for scripts/lib/steps/watchisr/Watcher.java by './jbang format'. Do not edit.
+//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java
 //SOURCES ../lib/core/cli/HelpLayout.java

@@ -15,7 +15,7 @@ final class HeaderDecoder {
     /**
      * A server may allow more than the default of 4 KB. It does no harm to keep entries that the client has evicted.
      */
-    private static final int MAX_TABLE_BYTES = 1 << 20;
+    private static final int MAX_TABLE_BYTES = 16 << 20;
 
     private final HPackDecoder decoder = new HPackDecoder(MAX_TABLE_BYTES, ISO_8859_1);
     private boolean hasLostTrack;

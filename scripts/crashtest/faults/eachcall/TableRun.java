@@ -378,7 +378,7 @@ final class TableRun {
         };
     }
 
-    /** A crash keeps the entry that earlier releases wrote for it. */
+    /** The format of the history has a separate entry for a crash, which names the call. */
     private void record(CallFault fault, Point point, Optional<Integer> input, Optional<Gap> gap) {
         if (fault == CallFault.CRASH && input.isPresent()) {
             boolean isReached = !gap.equals(Optional.of(Gap.NOT_REACHED));

@@ -32,8 +32,7 @@ import org.apache.commons.io.input.ReaderInputStream;
 
 /**
  * Turns the library's input into UTF-8 text, by its byte order mark. This class also decompresses gzip, and lets
- * callers
- * open a pipe more than once.
+ * callers open a pipe more than once.
  */
 public final class TextFile {
     private static final ByteOrderMark[] MARKS = {ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE};
@@ -137,18 +136,30 @@ public final class TextFile {
         PushbackInputStream bytes = new PushbackInputStream(source, GZIP_MAGIC.length);
         byte[] head = bytes.readNBytes(GZIP_MAGIC.length);
         bytes.unread(head);
+        if (Arrays.equals(head, GZIP_MAGIC)) {
+            return toUtf8(gunzip(bytes));
+        }
 
         BOMInputStream text = BOMInputStream.builder()
-                .setInputStream(Arrays.equals(head, GZIP_MAGIC) ? gunzip(bytes) : bytes)
+                .setInputStream(bytes)
                 .setByteOrderMarks(MARKS)
                 .get();
         if (!text.hasBOM() || text.hasBOM(ByteOrderMark.UTF_8)) {
             return text;
         }
-        return ReaderInputStream.builder()
+
+        InputStream utf8 = ReaderInputStream.builder()
                 .setReader(new InputStreamReader(text, text.getBOMCharsetName()))
                 .setCharset(UTF_8)
                 .get();
+
+        // That stream would wait until the caller's buffer is full, and so hold back the lines of a live pipe.
+        return new FilterInputStream(utf8) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                return in.read(buffer, offset, Math.min(length, Math.max(1, in.available())));
+            }
+        };
     }
 
     private static InputStream gunzip(InputStream compressed) throws IOException {

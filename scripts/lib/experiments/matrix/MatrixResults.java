@@ -169,7 +169,11 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
     /** New runs are appended in UTF-8, so the file must not have been saved in another encoding. */
     private String readText() throws IOException {
         try {
-            return TextFile.withoutMarks(Files.readString(lines));
+            String text = Files.readString(lines);
+            if (text.contains("{\0\"")) {
+                throw TextFile.notUtf8(lines);
+            }
+            return TextFile.withoutMarks(text);
         } catch (MalformedInputException e) {
             throw TextFile.notUtf8(lines);
         }

@@ -54,7 +54,7 @@ public class AccessOptions {
             warnings.accept("Warning: --runtime has no effect, because your own commands control the nodes.");
         }
         if (isDataDirTyped() && (access().isExternal() || kind == RuntimeKind.DOCKER)) {
-            warnings.accept("Warning: --data-dir has no effect, because it applies only to embedded nodes.");
+            warnings.accept("Warning: --data-dir doesn't choose the nodes, because it applies only to embedded ones.");
         }
     }
 

@@ -13,6 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +23,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.steps.perftest.PayloadFile;
 import support.TestCluster;
 
@@ -65,6 +69,20 @@ class TextFileTest {
 
         try (BufferedReader in = TextFile.newReader(file.toFile())) {
             assertEquals(List.of("a", "b\ufeff"), in.lines().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void passesOnTheLinesOfAPipeThatStaysOpen(Charset charset) throws Exception {
+        try (PipedOutputStream writer = new PipedOutputStream();
+                PipedInputStream pipe = new PipedInputStream(writer, 1 << 16)) {
+            String line = "\u0434\u0430 ".repeat(500);
+            writer.write(("first\n" + line + "\n").getBytes(charset));
+
+            BufferedReader in = TextFile.newReader(TextFile.decode(pipe));
+            assertEquals(List.of("first", line), List.of(in.readLine(), in.readLine()));
         }
     }
 

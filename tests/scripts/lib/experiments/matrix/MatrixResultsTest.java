@@ -106,7 +106,7 @@ class MatrixResultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM"})
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE"})
     void refusesAnotherEncoding(String encoding) throws Exception {
         ProgramDirectory results = programs(PROGRAM_LINE, encoding);
 

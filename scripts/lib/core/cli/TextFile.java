@@ -148,8 +148,9 @@ public final class TextFile {
             return text;
         }
 
+        Charset utf16 = Charset.forName(text.getBOMCharsetName());
         InputStream utf8 = ReaderInputStream.builder()
-                .setReader(new InputStreamReader(text, text.getBOMCharsetName()))
+                .setReader(new InputStreamReader(text, utf16))
                 .setCharset(UTF_8)
                 .get();
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 03d6a534
+// The formatter notices an edit by this checksum: e86e41ea
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -182,7 +182,7 @@ public class CreateTopic implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Creator.Settings settings = settings();
-        Clients clients = connection.resolve(output::say);
+        Clients clients = connection.resolve();
         connection.announceCluster(output::say);
         output.requireWritableEvents();
 
@@ -308,7 +308,7 @@ public class CreateTopic implements Callable<Integer> {
         private List<ReadyTopic> awaitAll() throws InterruptedException {
             List<ReadyTopic> ready = new ArrayList<>();
             for (String name : List.copyOf(pending.keySet())) {
-                List<TopicPartitionInfo> found = awaitInSync(name);
+                List<TopicPartitionInfo> found = awaitInSyncIfVisible(name);
                 var partitions = found.stream().map(ReadyTopic.Partition::of).toList();
                 var topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs(), silentFollowers(found));
                 ready.add(topic);
@@ -339,7 +339,7 @@ public class CreateTopic implements Callable<Integer> {
                 } catch (InvalidReplicationFactorException e) {
                     throw cannotPlaceReplicas(topic, e);
                 } catch (AuthorizationException e) {
-                    String advice = ". Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
+                    String advice = ". Grant it CREATE on the topic or on the cluster.";
                     throw new Exit(FAILED, "The principal isn't authorized to create topic " + topic + advice);
                 } catch (AuthenticationException e) {
                     // This is an InvalidConfigurationException too, but it isn't about the topic.
@@ -373,6 +373,18 @@ public class CreateTopic implements Callable<Integer> {
                                 false,
                                 assignment.size(),
                                 assignment.get(0).size());
+            }
+        }
+
+        /** Returns no partitions if the principal was allowed to create the topic, but may not describe it. */
+        private List<TopicPartitionInfo> awaitInSyncIfVisible(String topic) throws InterruptedException {
+            try {
+                return awaitInSync(topic);
+            } catch (AuthorizationException e) {
+                if (pending.get(topic) != ReadyTopic.Origin.CREATED) {
+                    throw e;
+                }
+                return List.of();
             }
         }
 
@@ -694,7 +706,7 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** A topic whose partitions all have a leader and a full ISR. */
+    /** A topic whose partitions all have a leader and a full ISR. It lists none if the principal may not see them. */
     public record ReadyTopic(
             String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {
 
@@ -741,8 +753,10 @@ public class CreateTopic implements Callable<Integer> {
         requireCount("--partitions", partitions);
         requireCount("--replication-factor", replicationFactor);
         List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        Map<String, String> stripped = new TreeMap<>();
+        configs.forEach((name, value) -> stripped.put(name.strip(), value.strip()));
         var layout = new TopicLayout(
-                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, stripped);
         return new Creator.Settings(topicNames(), layout, ifNotExists, connection.timeout);
     }
 
@@ -832,7 +846,9 @@ public class CreateTopic implements Callable<Integer> {
                     ? "All replicas were in sync after " + topic.elapsedMs() + " ms."
                     : "The metadata shows a full ISR, but " + Phrases.nodeList(topic.silentFollowers())
                             + " can't be reached.";
-            output.say(outcome(topic.name(), topic.origin()) + ". " + state);
+            String unchecked = "Its replicas weren't checked, because the principal lacks DESCRIBE on the topic.";
+            output.say(outcome(topic.name(), topic.origin()) + ". "
+                    + (topic.partitions().isEmpty() ? unchecked : state));
 
             var rows = topic.partitions().stream().map(TopicReport::fields).toList();
             output.emit(
@@ -900,7 +916,7 @@ public class CreateTopic implements Callable<Integer> {
             int width = requested.stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
             boolean isSingle = requested.size() == 1 && topicArguments.size() <= 1;
             String format = (isSingle ? "%.0s" : "%-" + width + "s  ") + "%-10s %-7s %-12s %s";
-            if (!ready.isEmpty()) {
+            if (ready.stream().anyMatch(topic -> !topic.partitions().isEmpty())) {
                 output.printRow(format, "TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR");
             }
             for (ReadyTopic topic : ready) {
@@ -1082,8 +1098,13 @@ public class CreateTopic implements Callable<Integer> {
      * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
+     * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
-    public record Clients(Properties properties, Duration timeout, String clusterName) {
+    public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
+        public Clients(Properties properties, Duration timeout, String clusterName) {
+            this(properties, timeout, clusterName, false);
+        }
+
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -1104,7 +1125,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         public Clients with(Map<String, ?> overrides) {
-            return new Clients(propertiesWith(overrides), timeout, clusterName);
+            return new Clients(propertiesWith(overrides), timeout, clusterName, isHomeDefault);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -1266,6 +1287,9 @@ public class CreateTopic implements Callable<Integer> {
         /** Whether another cluster than the one in the user's home has supplied the defaults. */
         boolean hasDefaults;
 
+        /** The addresses that the user's home has supplied, or null if the user has named a cluster. */
+        String homeAddresses;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -1281,7 +1305,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
-        public Clients resolve(Consumer<String> warnings) {
+        public Clients resolve() {
             // A shell disables a variable for one command by setting it to an empty string.
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
@@ -1292,23 +1316,20 @@ public class CreateTopic implements Callable<Integer> {
                 isAddressOverridden = true;
             }
 
-            boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
+            boolean usesHome = !hasDefaults && hasDefaultAddress();
+            boolean hasOwnFile = commandConfig != null && !commandConfig.equals(LabCluster.CLIENT_FILE);
             if (!hasDefaults) {
                 applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (usesHome && !(hasOwnFile && properties.containsKey("bootstrap.servers"))) {
+                homeAddresses = bootstrapServer;
+            }
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
             properties.putAll(commandProperties);
-
-            if (usesChosenHome
-                    && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
-                    && !LabCluster.isRunning()) {
-                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                        + " another cluster. Run './jbang cluster status' to find out.");
-            }
             return adopt(properties);
         }
 
@@ -1336,7 +1357,11 @@ public class CreateTopic implements Callable<Integer> {
             // Kafka ignores the case of the protocol, and the spaces around it.
             UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
             properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
-            return new Clients(properties, timeout, clusterName());
+            return new Clients(
+                    properties,
+                    timeout,
+                    clusterName(),
+                    !hasDefaults && !hasExplicitAddress() && bootstrapServer.equals(homeAddresses));
         }
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
@@ -1536,6 +1561,13 @@ public class CreateTopic implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
+                        throw new Exit(
+                                REFUSED,
+                                "The cluster at " + Endpoint.address(chosen.node)
+                                        + " belongs to another KRAFT_LAB_HOME."
+                                        + " Start your own with './jbang cluster up', or name that one with -b.");
+                    }
                     kept.complete(chosen.client);
                     return chosen;
                 } catch (InterruptedException e) {
@@ -2261,6 +2293,17 @@ public class CreateTopic implements Callable<Integer> {
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+        private static final String ID_PREFIX = "kraft";
+
+        /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
+        public static final String HOME_MARK = ID_PREFIX
+                + HexFormat.of()
+                        .toHexDigits(Path.of(HOME)
+                                .toAbsolutePath()
+                                .normalize()
+                                .toString()
+                                .hashCode());
+
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
          */
@@ -2290,6 +2333,27 @@ public class CreateTopic implements Callable<Integer> {
             return addresses.stream()
                     .map(address -> address.replaceFirst(":\\d+$", ""))
                     .toList();
+        }
+
+        /**
+         * Other clusters, such as those from Compose, have no home. A home that was moved still has its nodes' files.
+         */
+        static boolean belongsToAnotherHome(String clusterId) {
+            if (!clusterId.matches(ID_PREFIX + "\\p{XDigit}{8}.{9}") || clusterId.startsWith(HOME_MARK)) {
+                return false;
+            }
+
+            File[] nodes = CLIENT_FILE.getParent().toFile().listFiles();
+            return nodes == null || Arrays.stream(nodes).noneMatch(node -> hasDataOf(clusterId, node));
+        }
+
+        private static boolean hasDataOf(String clusterId, File node) {
+            try {
+                return Files.readString(node.toPath().resolve("data/meta.properties"))
+                        .contains(clusterId);
+            } catch (IOException notAFormattedNode) {
+                return false;
+            }
         }
 
         public static String addresses() {

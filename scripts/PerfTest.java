@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 84b547f4
+// The formatter notices an edit by this checksum: ed01913b
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -570,7 +570,7 @@ public class PerfTest implements Callable<Integer> {
                 }
 
                 // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
-                ledger.ifPresent(RangeLedger::checkpoint);
+                ledger.flatMap(RangeLedger::start).ifPresent(listener::onFileKept);
 
                 saturation = new Saturation(Runtime.getRuntime().availableProcessors(), connector.sampleCpu());
 
@@ -592,7 +592,7 @@ public class PerfTest implements Callable<Integer> {
                 meter.begin(startNanos);
                 listener.onStart();
                 if (recording.hdrLog().isPresent()) {
-                    log.open(recording.hdrLog().get(), startMs);
+                    log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
                 }
                 return startMs;
             } catch (Exception e) {
@@ -834,6 +834,8 @@ public class PerfTest implements Callable<Integer> {
     public interface LoadListener {
         /** The brokers will create the topic. */
         default void onMissingTopic(String topic) {}
+
+        default void onFileKept(EarlierResult earlier) {}
 
         default void onWaiting(Instant start) {}
 
@@ -1409,11 +1411,20 @@ public class PerfTest implements Callable<Integer> {
             acknowledged.add(range);
         }
 
+        /** Writes the header, unless the file is a pipe, and returns the ledger that had this name before. */
+        Optional<EarlierResult> start() {
+            return isRewritable() ? write(ResultFiles.Existing.KEEP, Optional.empty()) : Optional.empty();
+        }
+
+        private boolean isRewritable() {
+            return Files.isRegularFile(file) || !Files.exists(file);
+        }
+
         /** Writes an unfinished ledger, unless that would take long or the file is a pipe. */
         public void checkpoint() {
             collect();
-            if ((Files.isRegularFile(file) || !Files.exists(file)) && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
-                write(Optional.empty());
+            if (isRewritable() && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
+                write(ResultFiles.Existing.REPLACE, Optional.empty());
             }
         }
 
@@ -1423,13 +1434,13 @@ public class PerfTest implements Callable<Integer> {
                     "end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
             line.putAll(Output.ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
             line.put("ts", Output.timestamp(Instant.now()));
-            write(Optional.of(line));
+            write(ResultFiles.Existing.REPLACE, Optional.of(line));
         }
 
-        private void write(Optional<Map<String, Object>> lastLine) {
+        private Optional<EarlierResult> write(ResultFiles.Existing existing, Optional<Map<String, Object>> lastLine) {
             List<Range> all = new ArrayList<>(acknowledged);
             all.addAll(twice);
-            ResultFiles.replaceFile("--ledger", file, stream -> {
+            return ResultFiles.write("--ledger", file, existing, stream -> {
                 // The stream is closed separately, because a writer leaves it open if it can't flush.
                 try (stream;
                         Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {
@@ -1510,9 +1521,9 @@ public class PerfTest implements Callable<Integer> {
         private PrintStream out;
         private HistogramLogWriter writer;
 
-        void open(Path file, long startMs) {
+        Optional<EarlierResult> open(Path file, long startMs) {
             this.file = file;
-            ResultFiles.replaceFile("--hdr-log", file, stream -> {
+            return ResultFiles.write("--hdr-log", file, ResultFiles.Existing.KEEP, stream -> {
                 out = new PrintStream(stream, false, UTF_8);
                 writer = new HistogramLogWriter(out);
                 writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");
@@ -1557,19 +1568,32 @@ public class PerfTest implements Callable<Integer> {
             void writeTo(OutputStream stream) throws IOException;
         }
 
+        /** A run keeps the file that it finds at its start, and then replaces only its own. */
+        enum Existing {
+            KEEP,
+            REPLACE
+        }
+
         /**
          * Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place.
          */
-        static void replaceFile(String option, Path file, FileContent content) {
+        static Optional<EarlierResult> write(String option, Path file, Existing existing, FileContent content) {
             Path draft = Path.of(file + ".new-" + UUID.randomUUID());
             try {
-                if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
-                    content.writeTo(Files.newOutputStream(file));
-                } else {
+                boolean staysInPlace = Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
+                if (!staysInPlace) {
                     // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
                     content.writeTo(Files.newOutputStream(draft));
+                }
+
+                Optional<EarlierResult> earlier =
+                        existing == Existing.KEEP ? EarlierResult.keep(file) : Optional.empty();
+                if (staysInPlace) {
+                    content.writeTo(Files.newOutputStream(file));
+                } else {
                     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
                 }
+                return earlier;
             } catch (IOException e) {
                 draft.toFile().delete();
                 throw new Exit(FAILED, Failures.notWritten(option + " " + file, e));
@@ -1644,7 +1668,7 @@ public class PerfTest implements Callable<Integer> {
     Clients connect(Consumer<String> warnings) {
         connection.commandConfig = load.configFile().orElse(connection.commandConfig);
         connection.connectWith(load.commandProperties());
-        Properties properties = connection.resolve(warnings).properties();
+        Properties properties = connection.resolve().properties();
         load.addProducerProperties(properties);
         ClientHints.checkSpelling(properties, warnings);
 
@@ -1913,7 +1937,7 @@ public class PerfTest implements Callable<Integer> {
                 names = "--hdr-log",
                 paramLabel = "FILE",
                 description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
-                        + " merge-latency can read.")
+                        + " merge-latency can read. An earlier log is kept as FILE.before-N.")
         Path hdrLog;
 
         @Option(
@@ -1921,7 +1945,7 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "FILE",
                 description =
                         "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
-                                + " for lost records.")
+                                + " for lost records. An earlier ledger is kept as FILE.before-N.")
         File ledger;
 
         LoadSettings.Recording toRecording() {
@@ -2156,6 +2180,11 @@ public class PerfTest implements Callable<Integer> {
         @Override
         public void onWaiting(Instant start) {
             output.say("Connected. The load test will start at %s.", start);
+        }
+
+        @Override
+        public void onFileKept(EarlierResult earlier) {
+            output.say(earlier.describe());
         }
 
         @Override
@@ -3219,8 +3248,13 @@ public class PerfTest implements Callable<Integer> {
      * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
+     * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
-    public record Clients(Properties properties, Duration timeout, String clusterName) {
+    public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
+        public Clients(Properties properties, Duration timeout, String clusterName) {
+            this(properties, timeout, clusterName, false);
+        }
+
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -3241,11 +3275,11 @@ public class PerfTest implements Callable<Integer> {
         }
 
         public Clients with(Map<String, ?> overrides) {
-            return new Clients(propertiesWith(overrides), timeout, clusterName);
+            return new Clients(propertiesWith(overrides), timeout, clusterName, isHomeDefault);
         }
 
         public Clients withTimeout(Duration other) {
-            return new Clients(properties, other, clusterName);
+            return new Clients(properties, other, clusterName, isHomeDefault);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -3409,6 +3443,9 @@ public class PerfTest implements Callable<Integer> {
         /** Whether another cluster than the one in the user's home has supplied the defaults. */
         boolean hasDefaults;
 
+        /** The addresses that the user's home has supplied, or null if the user has named a cluster. */
+        String homeAddresses;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -3423,7 +3460,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+        /** Call this before resolving, because the lab's defaults don't apply to another cluster. */
         public void connectWith(Map<String, String> properties) {
             commandProperties.clear();
             String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
@@ -3434,7 +3471,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
-        public Clients resolve(Consumer<String> warnings) {
+        public Clients resolve() {
             // A shell disables a variable for one command by setting it to an empty string.
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
@@ -3445,23 +3482,20 @@ public class PerfTest implements Callable<Integer> {
                 isAddressOverridden = true;
             }
 
-            boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
+            boolean usesHome = !hasDefaults && hasDefaultAddress();
+            boolean hasOwnFile = commandConfig != null && !commandConfig.equals(LabCluster.CLIENT_FILE);
             if (!hasDefaults) {
                 applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (usesHome && !(hasOwnFile && properties.containsKey("bootstrap.servers"))) {
+                homeAddresses = bootstrapServer;
+            }
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
             properties.putAll(commandProperties);
-
-            if (usesChosenHome
-                    && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
-                    && !LabCluster.isRunning()) {
-                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                        + " another cluster. Run './jbang cluster status' to find out.");
-            }
             return adopt(properties);
         }
 
@@ -3495,7 +3529,11 @@ public class PerfTest implements Callable<Integer> {
             // Kafka ignores the case of the protocol, and the spaces around it.
             UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
             properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
-            return new Clients(properties, timeout, clusterName());
+            return new Clients(
+                    properties,
+                    timeout,
+                    clusterName(),
+                    !hasDefaults && !hasExplicitAddress() && bootstrapServer.equals(homeAddresses));
         }
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
@@ -3695,6 +3733,13 @@ public class PerfTest implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
+                        throw new Exit(
+                                REFUSED,
+                                "The cluster at " + Endpoint.address(chosen.node)
+                                        + " belongs to another KRAFT_LAB_HOME."
+                                        + " Start your own with './jbang cluster up', or name that one with -b.");
+                    }
                     kept.complete(chosen.client);
                     return chosen;
                 } catch (InterruptedException e) {
@@ -3852,6 +3897,36 @@ public class PerfTest implements Callable<Integer> {
                 thread.setDaemon(true);
                 return thread;
             };
+        }
+    }
+
+    /**
+     * A file that is the only record of an earlier run, and that has been given another name to make room for a new
+     * one.
+     */
+    public record EarlierResult(Path file, Path keptAs) {
+        /** Returns nothing if the file is missing or empty, or if it is a pipe or a device. */
+        public static Optional<EarlierResult> keep(Path file) throws IOException {
+            if (!Files.isRegularFile(file) || Files.size(file) == 0) {
+                return Optional.empty();
+            }
+
+            // A link stays in place, and the new run writes to its target.
+            boolean isLink = Files.isSymbolicLink(file);
+            Path content = isLink ? file.toRealPath() : file;
+            for (int number = 1; ; number++) {
+                Path name = Path.of(content + ".before-" + number);
+                try {
+                    return Optional.of(
+                            new EarlierResult(file, isLink ? Files.copy(content, name) : Files.move(file, name)));
+                } catch (FileAlreadyExistsException taken) {
+                    // That name belongs to a still earlier run.
+                }
+            }
+        }
+
+        public String describe() {
+            return file + " is from an earlier run, so it was kept as " + keptAs + ".";
         }
     }
 
@@ -4405,6 +4480,17 @@ public class PerfTest implements Callable<Integer> {
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+        private static final String ID_PREFIX = "kraft";
+
+        /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
+        public static final String HOME_MARK = ID_PREFIX
+                + HexFormat.of()
+                        .toHexDigits(Path.of(HOME)
+                                .toAbsolutePath()
+                                .normalize()
+                                .toString()
+                                .hashCode());
+
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
          */
@@ -4434,6 +4520,27 @@ public class PerfTest implements Callable<Integer> {
             return addresses.stream()
                     .map(address -> address.replaceFirst(":\\d+$", ""))
                     .toList();
+        }
+
+        /**
+         * Other clusters, such as those from Compose, have no home. A home that was moved still has its nodes' files.
+         */
+        static boolean belongsToAnotherHome(String clusterId) {
+            if (!clusterId.matches(ID_PREFIX + "\\p{XDigit}{8}.{9}") || clusterId.startsWith(HOME_MARK)) {
+                return false;
+            }
+
+            File[] nodes = CLIENT_FILE.getParent().toFile().listFiles();
+            return nodes == null || Arrays.stream(nodes).noneMatch(node -> hasDataOf(clusterId, node));
+        }
+
+        private static boolean hasDataOf(String clusterId, File node) {
+            try {
+                return Files.readString(node.toPath().resolve("data/meta.properties"))
+                        .contains(clusterId);
+            } catch (IOException notAFormattedNode) {
+                return false;
+            }
         }
 
         public static String addresses() {

@@ -43,8 +43,8 @@ import scripts.lib.core.cli.TerminalWidth;
                     + " whether each operation succeeds, fails or hangs, and how long it takes. When it finishes, it"
                     + " deletes the temporary topic and consumer group that it created.",
             "",
-            "The exit code is 11 if the quorum is lost, and 15 if the topic specified with --topic has a partition"
-                    + " without a leader."
+            "The exit code is 11 if the quorum is lost, and 15 if the topic specified with --topic doesn't exist, has"
+                    + " a partition without a leader, or has a write that fails or hangs."
         })
 public class ProbeCluster implements Callable<Integer> {
     @Option(
@@ -102,6 +102,7 @@ public class ProbeCluster implements Callable<Integer> {
         }
         probe.requireController();
         probe.requireLeaders();
+        probe.requireWrites(answers);
         return 0;
     }
 

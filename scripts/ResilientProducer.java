@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4bdb2bdf
+// The formatter notices an edit by this checksum: 25cd834f
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -164,8 +164,7 @@ public class ResilientProducer implements Callable<Integer> {
                 paramLabel = "FILE",
                 description =
                         "Record the outcome of every send in this file, called the ledger, so that check-delivery can"
-                                + " check for lost records. If the file contains a ledger from a finished run, it is"
-                                + " overwritten. A ledger from an unfinished run is renamed so that it isn't lost.")
+                                + " check for lost records. An earlier ledger is kept as FILE.before-N.")
         File file;
 
         @Option(
@@ -613,7 +612,7 @@ public class ResilientProducer implements Callable<Integer> {
             if (settings.ledger().isPresent()) {
                 ledger.addHeaders(lanes, settings, effective, start);
                 ledger.open(settings.ledger().get(), settings.identity().runId())
-                        .ifPresent(listener::onLedgerRenamed);
+                        .ifPresent(listener::onLedgerKept);
             }
         }
 
@@ -889,7 +888,7 @@ public class ResilientProducer implements Callable<Integer> {
      * block.
      */
     public interface SendListener {
-        default void onLedgerRenamed(Path unfinishedLedger) {}
+        default void onLedgerKept(EarlierResult earlier) {}
 
         default void onStart(SendSettings.EffectiveSettings effective) {}
 
@@ -1153,7 +1152,6 @@ public class ResilientProducer implements Callable<Integer> {
         private static final String BEGINNING = "{\"ledger\":";
 
         private static final int FORMAT_VERSION = 2;
-        private static final int TAIL_BYTES = 1_000;
 
         private StringBuilder lines = new StringBuilder();
         private OutputStream out = OutputStream.nullOutputStream();
@@ -1235,8 +1233,8 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** An unfinished ledger is the only evidence of its run, so this renames it, and returns its new name. */
-        Optional<Path> open(Path file, String runId) {
+        /** Returns the ledger that had this name before, if there was one. */
+        Optional<EarlierResult> open(Path file, String runId) {
             this.file = file;
             try {
                 if (!Files.exists(file) || Files.isRegularFile(file)) {
@@ -1251,32 +1249,30 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** The file gets its name only after its headers, so a killed producer leaves a readable ledger or none. */
-        private Optional<Path> replaceFile(String runId) throws IOException {
-            boolean keepsOld = isUnended(file);
+        private Optional<EarlierResult> replaceFile(String runId) throws IOException {
+            requireLedgerOrNothing();
             Path draft = Files.createFile(Path.of(file + ".new-" + runId));
             try {
                 // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
                 out = Files.newOutputStream(draft);
                 write();
-                Path kept = keepsOld ? Files.move(file, Path.of(file + ".before-" + runId)) : null;
+                Optional<EarlierResult> earlier = EarlierResult.keep(file);
                 Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-                return Optional.ofNullable(kept);
+                return earlier;
             } finally {
                 Files.deleteIfExists(draft);
             }
         }
 
-        public static boolean isUnended(Path file) throws IOException {
+        private void requireLedgerOrNothing() throws IOException {
             if (!Files.exists(file) || Files.size(file) == 0) {
-                return false;
+                return;
             }
 
             try (InputStream in = Files.newInputStream(file)) {
                 if (!new String(in.readNBytes(BEGINNING.length()), UTF_8).equals(BEGINNING)) {
                     throw new IOException("the existing file isn't a producer ledger");
                 }
-                in.skipNBytes(Files.size(file) - BEGINNING.length() - TAIL_BYTES);
-                return !new String(in.readNBytes(TAIL_BYTES), UTF_8).contains("\n{\"end\":true");
             }
         }
 
@@ -1310,7 +1306,7 @@ public class ResilientProducer implements Callable<Integer> {
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
         connection.connectWith(delivery.overrides());
-        Clients clients = connection.resolve(warnings);
+        Clients clients = connection.resolve();
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
         warnAboutSurprises(clients, delivery);
@@ -1537,11 +1533,8 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onLedgerRenamed(Path unfinishedLedger) {
-            output.say("The existing ledger " + settings.ledger().orElseThrow()
-                    + " is incomplete, because its producer was killed or is"
-                    + " still running. The file was renamed to "
-                    + unfinishedLedger + ".");
+        public void onLedgerKept(EarlierResult earlier) {
+            output.say(earlier.describe());
         }
 
         @Override
@@ -2529,8 +2522,13 @@ public class ResilientProducer implements Callable<Integer> {
      * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
+     * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
-    public record Clients(Properties properties, Duration timeout, String clusterName) {
+    public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
+        public Clients(Properties properties, Duration timeout, String clusterName) {
+            this(properties, timeout, clusterName, false);
+        }
+
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -2551,11 +2549,11 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         public Clients with(Map<String, ?> overrides) {
-            return new Clients(propertiesWith(overrides), timeout, clusterName);
+            return new Clients(propertiesWith(overrides), timeout, clusterName, isHomeDefault);
         }
 
         public Clients withTimeout(Duration other) {
-            return new Clients(properties, other, clusterName);
+            return new Clients(properties, other, clusterName, isHomeDefault);
         }
 
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
@@ -2719,6 +2717,9 @@ public class ResilientProducer implements Callable<Integer> {
         /** Whether another cluster than the one in the user's home has supplied the defaults. */
         boolean hasDefaults;
 
+        /** The addresses that the user's home has supplied, or null if the user has named a cluster. */
+        String homeAddresses;
+
         /** Whether a property on the command line has replaced the address. */
         private boolean isAddressOverridden;
 
@@ -2733,7 +2734,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+        /** Call this before resolving, because the lab's defaults don't apply to another cluster. */
         public void connectWith(Map<String, String> properties) {
             commandProperties.clear();
             String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
@@ -2744,7 +2745,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
-        public Clients resolve(Consumer<String> warnings) {
+        public Clients resolve() {
             // A shell disables a variable for one command by setting it to an empty string.
             if (Path.of("").equals(commandConfig)) {
                 commandConfig = null;
@@ -2755,23 +2756,20 @@ public class ResilientProducer implements Callable<Integer> {
                 isAddressOverridden = true;
             }
 
-            boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
+            boolean usesHome = !hasDefaults && hasDefaultAddress();
+            boolean hasOwnFile = commandConfig != null && !commandConfig.equals(LabCluster.CLIENT_FILE);
             if (!hasDefaults) {
                 applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
             }
 
             Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+            if (usesHome && !(hasOwnFile && properties.containsKey("bootstrap.servers"))) {
+                homeAddresses = bootstrapServer;
+            }
             if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
                 properties.put("bootstrap.servers", bootstrapServer);
             }
             properties.putAll(commandProperties);
-
-            if (usesChosenHome
-                    && LabCluster.isAt(properties.getProperty("bootstrap.servers"))
-                    && !LabCluster.isRunning()) {
-                warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                        + " another cluster. Run './jbang cluster status' to find out.");
-            }
             return adopt(properties);
         }
 
@@ -2805,7 +2803,11 @@ public class ResilientProducer implements Callable<Integer> {
             // Kafka ignores the case of the protocol, and the spaces around it.
             UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
             properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
-            return new Clients(properties, timeout, clusterName());
+            return new Clients(
+                    properties,
+                    timeout,
+                    clusterName(),
+                    !hasDefaults && !hasExplicitAddress() && bootstrapServer.equals(homeAddresses));
         }
 
         /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */
@@ -3005,6 +3007,13 @@ public class ResilientProducer implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
+                        throw new Exit(
+                                REFUSED,
+                                "The cluster at " + Endpoint.address(chosen.node)
+                                        + " belongs to another KRAFT_LAB_HOME."
+                                        + " Start your own with './jbang cluster up', or name that one with -b.");
+                    }
                     kept.complete(chosen.client);
                     return chosen;
                 } catch (InterruptedException e) {
@@ -3162,6 +3171,36 @@ public class ResilientProducer implements Callable<Integer> {
                 thread.setDaemon(true);
                 return thread;
             };
+        }
+    }
+
+    /**
+     * A file that is the only record of an earlier run, and that has been given another name to make room for a new
+     * one.
+     */
+    public record EarlierResult(Path file, Path keptAs) {
+        /** Returns nothing if the file is missing or empty, or if it is a pipe or a device. */
+        public static Optional<EarlierResult> keep(Path file) throws IOException {
+            if (!Files.isRegularFile(file) || Files.size(file) == 0) {
+                return Optional.empty();
+            }
+
+            // A link stays in place, and the new run writes to its target.
+            boolean isLink = Files.isSymbolicLink(file);
+            Path content = isLink ? file.toRealPath() : file;
+            for (int number = 1; ; number++) {
+                Path name = Path.of(content + ".before-" + number);
+                try {
+                    return Optional.of(
+                            new EarlierResult(file, isLink ? Files.copy(content, name) : Files.move(file, name)));
+                } catch (FileAlreadyExistsException taken) {
+                    // That name belongs to a still earlier run.
+                }
+            }
+        }
+
+        public String describe() {
+            return file + " is from an earlier run, so it was kept as " + keptAs + ".";
         }
     }
 
@@ -3720,6 +3759,17 @@ public class ResilientProducer implements Callable<Integer> {
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+        private static final String ID_PREFIX = "kraft";
+
+        /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
+        public static final String HOME_MARK = ID_PREFIX
+                + HexFormat.of()
+                        .toHexDigits(Path.of(HOME)
+                                .toAbsolutePath()
+                                .normalize()
+                                .toString()
+                                .hashCode());
+
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
          */
@@ -3749,6 +3799,27 @@ public class ResilientProducer implements Callable<Integer> {
             return addresses.stream()
                     .map(address -> address.replaceFirst(":\\d+$", ""))
                     .toList();
+        }
+
+        /**
+         * Other clusters, such as those from Compose, have no home. A home that was moved still has its nodes' files.
+         */
+        static boolean belongsToAnotherHome(String clusterId) {
+            if (!clusterId.matches(ID_PREFIX + "\\p{XDigit}{8}.{9}") || clusterId.startsWith(HOME_MARK)) {
+                return false;
+            }
+
+            File[] nodes = CLIENT_FILE.getParent().toFile().listFiles();
+            return nodes == null || Arrays.stream(nodes).noneMatch(node -> hasDataOf(clusterId, node));
+        }
+
+        private static boolean hasDataOf(String clusterId, File node) {
+            try {
+                return Files.readString(node.toPath().resolve("data/meta.properties"))
+                        .contains(clusterId);
+            } catch (IOException notAFormattedNode) {
+                return false;
+            }
         }
 
         public static String addresses() {

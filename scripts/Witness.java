@@ -27,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,6 +56,7 @@ import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.Failures;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.util.Daemons;
@@ -67,7 +67,6 @@ import scripts.lib.options.checks.GuaranteeOption;
 import scripts.lib.options.checks.JUnitOption;
 import scripts.lib.options.checks.ReportedRecordsOptions;
 import scripts.lib.options.checks.TopicOption;
-import scripts.lib.steps.resilientproducer.LedgerWriter;
 
 /**
  * Runs a proxy between a client and its cluster, records acknowledgements and commits in a ledger, and then compares
@@ -126,8 +125,7 @@ public class Witness implements Callable<Integer> {
             names = "--ledger",
             paramLabel = "FILE",
             description = "Save the ledger in this file. The ledger lists the acknowledgements and commits that passed"
-                    + " through the proxy. If the file contains a ledger from a finished run, it is overwritten. A"
-                    + " ledger from an unfinished run is renamed so that it isn't lost.")
+                    + " through the proxy. An earlier ledger is kept as FILE.before-N.")
     File ledger;
 
     @Option(
@@ -283,29 +281,11 @@ public class Witness implements Callable<Integer> {
     private WitnessLedger openLedger(Path file) {
         OwnFiles.requireOurs(file, "a witness ledger", LEDGER_PREFIXES);
         try {
-            backUpIfUnfinished(file);
+            EarlierResult.keep(file).ifPresent(earlier -> common.say(earlier.describe()));
             return new WitnessLedger(file, common, common);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, Failures.notWritten("--ledger " + file, e));
         }
-    }
-
-    /** Renames an existing ledger that lacks its end line, because it is the only evidence from a killed run. */
-    private void backUpIfUnfinished(Path file) throws IOException {
-        if (!isWitnessLedger(file) || !LedgerWriter.isUnended(file)) {
-            return;
-        }
-
-        Path backup = Path.of(file + ".before-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
-        Files.move(file, backup);
-        common.say(
-                "The existing ledger %s is unfinished, because its witness proxy was killed or is still"
-                        + " running. The file was renamed to %s.",
-                file, backup);
-    }
-
-    private static boolean isWitnessLedger(Path file) {
-        return Stream.of(LEDGER_PREFIXES).anyMatch(prefix -> OwnFiles.begins(file, prefix));
     }
 
     private static void closeLedger(WitnessLedger witnessLedger, Path file) {

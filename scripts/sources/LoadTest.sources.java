@@ -32,6 +32,7 @@
 //SOURCES ../lib/core/kafka/PortState.java
 //SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java
 //SOURCES ../lib/core/util/ExitCodes.java

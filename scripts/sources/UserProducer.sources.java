@@ -20,10 +20,10 @@
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
-//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
 //SOURCES ../lib/experiments/workload/ProducingClient.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java

@@ -23,15 +23,11 @@
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
-//SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
-//SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
-//SOURCES ../lib/core/os/RecordedProcess.java
-//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/options/checks/GuaranteeOption.java
 //SOURCES ../lib/options/checks/JUnitOption.java
@@ -39,9 +35,3 @@
 //SOURCES ../lib/options/checks/ReportedRecordsOptions.java
 //SOURCES ../lib/options/checks/StoredOptions.java
 //SOURCES ../lib/options/checks/TopicOption.java
-//SOURCES ../lib/steps/resilientproducer/Lane.java
-//SOURCES ../lib/steps/resilientproducer/LedgerWriter.java
-//SOURCES ../lib/steps/resilientproducer/Outcome.java
-//SOURCES ../lib/steps/resilientproducer/SendResult.java
-//SOURCES ../lib/steps/resilientproducer/SendSettings.java
-//SOURCES ../lib/steps/resilientproducer/TopicStart.java

@@ -379,7 +379,7 @@ public class ProbeTest {
                 of.err());
         TestCluster.Run named = TestCluster.run(ProbeCluster::run, "--topic", "unwritable");
         assertTrue(named.out().matches("(?s).*produce acks=all +[123] +fails .*"), named.toString());
-        assertEquals("", named.err());
+        assertTrue(named.exits(Cli.MISSED).err().startsWith("Writes to unwritable don't work: "), named.err());
         TestCluster.deleteTopics(List.of("unwritable"));
         nothingIsLeft(before);
     }
@@ -449,8 +449,11 @@ public class ProbeTest {
         TestCluster.healthy();
         State before = State.now();
         TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "nowhere");
-        assertEquals(0, run.code(), run.toString());
-        assertEquals("Using a temporary topic, because there is no topic nowhere.\n", run.err());
+        assertEquals(Cli.MISSED, run.code(), run.toString());
+        assertEquals(
+                "Using a temporary topic, because there is no topic nowhere.\n"
+                        + "Writes to nowhere weren't tested, because there is no topic nowhere.\n",
+                run.err());
         nothingIsLeft(before);
     }
 

@@ -27,7 +27,7 @@ class SharedClassesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "CreateTopic, ConnectedAdmin Numbers Phrases",
-        "PerfTest, ConnectedAdmin Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
+        "PerfTest, EarlierResult ConnectedAdmin Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
                 + " PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe StallDiagnosis Terminal",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
@@ -38,8 +38,9 @@ class SharedClassesTest {
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",
-        "ResilientProducer, ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap MinIsrs Numbers"
-                + " OutputQueue PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe StallDiagnosis"
+        "ResilientProducer, EarlierResult ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap"
+                + " MinIsrs Numbers OutputQueue PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe"
+                + " StallDiagnosis"
     })
     void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));

@@ -1,6 +1,7 @@
 package scripts.crashtest.options;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.connection.Failures;
+import scripts.lib.core.util.TextDecoder;
 
 /**
  * Expands picocli's @FILE among the options of crash-test. Picocli alone would also expand the application's own
@@ -87,13 +90,14 @@ public final class ArgumentFiles {
 
     private static List<String> read(Path file) {
         List<String> lines = new ArrayList<>();
-        try (BufferedReader reader = TextFile.newReader(file.toFile())) {
+        try (BufferedReader reader =
+                TextFile.newReader(TextFile.decode(new ByteArrayInputStream(TextDecoder.readSmallFile(file))))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(prepare(TextFile.requireUtf8(file, line), file + ", line " + (lines.size() + 1)));
             }
             return InputParser.splitArguments(String.join("\n", lines));
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot read " + file + ": " + TextFile.describeError(e) + ".");
+            throw new Cli.Exit(Cli.USAGE, "Cannot read " + file + ": " + Failures.reason(e) + ".");
         }
     }
 

@@ -8,6 +8,8 @@ import java.nio.file.*;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.producer.*;
@@ -375,12 +377,17 @@ class DeliveryTest extends DeliveryFixture {
         TestCluster.Run next =
                 TestCluster.run(ResilientProducer::run, TestCluster.with(again, "--run-id", "next" + runs));
         assertEquals(0, next.code(), next.toString());
-        Path kept = Path.of(ledger + ".before-next" + runs);
-        assertTrue(next.err().contains(kept.toString()), next.err());
+        Path kept = keptLedger(next);
         assertEquals(14, TestCluster.run(CheckDelivery::run, kept.toString()).code());
         check(0);
-        TestCluster.Run over = TestCluster.run(ResilientProducer::run, again);
-        assertFalse(over.err().contains("renamed to"), "a ledger with its end is replaced: " + over.err());
+        String finished = Files.readString(Path.of("" + ledger));
+        assertEquals(finished, Files.readString(keptLedger(TestCluster.run(ResilientProducer::run, again))));
+    }
+
+    private static Path keptLedger(TestCluster.Run run) {
+        Matcher name = Pattern.compile("it was kept as (.+)\\.").matcher(run.err());
+        assertTrue(name.find(), run.err());
+        return Path.of(name.group(1));
     }
 
     @Test

@@ -185,11 +185,10 @@ class ClusterTest {
     @Tag("nightly")
     @Test
     @Order(6)
-    void aHomeWhoseClusterIsDownSaysThatTheNodesAreOthers() throws Exception {
+    void aHomeWhoseClusterIsDownRefusesAnotherHomesNodes() throws Exception {
         TestCluster.healthy();
         Path home = TestCluster.HOME.resolve("without");
-        String said = "The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another cluster."
-                + " Run './jbang cluster status' to find out.\n";
+        String said = "belongs to another KRAFT_LAB_HOME";
         for (boolean hasNode : List.of(false, true)) {
             Path node = home.resolve("cluster/kafka01/node.json");
             Process ended = new ProcessBuilder("true").start();
@@ -197,8 +196,8 @@ class ClusterTest {
             if (hasNode) Files.createDirectories(node.getParent());
             if (hasNode) Files.writeString(node, "{\"pid\":" + ended.pid() + "}");
             TestCluster.Child find = TestCluster.child(Map.of("KRAFT_LAB_HOME", home.toString()), FindController.class);
-            assertEquals(0, find.awaitExit(), find.text());
-            assertEquals(said + TestCluster.controller() + "\n", find.text());
+            assertEquals(Cli.REFUSED, find.awaitExit(), find.text());
+            assertTrue(find.text().contains(said), find.text());
             Files.deleteIfExists(node);
         }
         Files.deleteIfExists(home.resolve("cluster/kafka01"));

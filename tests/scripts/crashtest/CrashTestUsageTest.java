@@ -135,6 +135,13 @@ class CrashTestUsageTest {
     }
 
     @Test
+    void refusesAFileOfOptionsThatIsTooLarge(@TempDir Path options) throws Exception {
+        Path file = Files.writeString(options.resolve("large.args"), "\n".repeat(5 << 20));
+
+        assertRefused("--output out @" + file + " --scenario absent -- sh", "larger than 4 MB");
+    }
+
+    @Test
     void refusesAFileThatCannotShowALoss() throws Exception {
         Path file = Files.writeString(directory.resolve("input.txt"), "a:1\na:2\n");
 

@@ -49,9 +49,7 @@ class DockerFaultsTest {
     private static String killNodeWithHome(Path home, String... args) throws Exception {
         TestCluster.Child child = TestCluster.child(Map.of("KRAFT_LAB_HOME", home.toString()), KillNode.class, args);
         assertEquals(0, child.awaitExit(), child.text());
-
-        // No cluster runs in this home, so the output may start with a warning about that.
-        return child.text().replaceFirst("^The cluster in KRAFT_LAB_HOME isn't running.*\n", "");
+        return child.text();
     }
 
     private static String state(int id) {

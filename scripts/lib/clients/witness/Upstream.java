@@ -22,6 +22,8 @@ public final class Upstream {
     /** This is null if the cluster doesn't use TLS. */
     private final DefaultSslEngineFactory sslFactory;
 
+    private final boolean hasCertificate;
+
     public Upstream(List<Node> bootstrapServers, Properties clientConfig) {
         this.bootstrapServers = bootstrapServers;
 
@@ -33,6 +35,11 @@ public final class Upstream {
         } else {
             sslFactory = null;
         }
+        hasCertificate = sslFactory != null && sslFactory.keystore() != null;
+    }
+
+    boolean hasCertificate() {
+        return hasCertificate;
     }
 
     /** Connects to the first bootstrap server that accepts the connection. */

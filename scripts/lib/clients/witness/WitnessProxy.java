@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.cli.Cli;
@@ -39,9 +40,10 @@ public final class WitnessProxy implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    /** If this is empty, any client may connect, and the proxy advertises the address that the client has used. */
+    /** If this is empty, the proxy advertises the address that the client has used. */
     private final Optional<ProxyAccess> access;
 
+    private final Predicate<Socket> admits;
     private final Upstream upstream;
     private final TrafficObserver observer;
     private final WireFaults faults;
@@ -56,21 +58,35 @@ public final class WitnessProxy implements AutoCloseable {
      * @param address the bootstrap address, where port 0 selects any free port
      */
     public WitnessProxy(InetSocketAddress address, Upstream upstream, WitnessLedger ledger) {
-        this(address, Optional.empty(), upstream, new RequestDispatcher(ledger), new WireFaults(ledger.reporter));
+        this(
+                address,
+                Optional.empty(),
+                new CertificateGuard(upstream, ledger.reporter)::admits,
+                upstream,
+                new RequestDispatcher(ledger),
+                new WireFaults(ledger.reporter));
     }
 
     /** Starts a proxy without a ledger. Several proxies may share their faults. */
     public WitnessProxy(ProxyAccess access, int port, Upstream upstream, TrafficObserver observer, WireFaults faults) {
-        this(new InetSocketAddress(access.bindAddress(), port), Optional.of(access), upstream, observer, faults);
+        this(
+                new InetSocketAddress(access.bindAddress(), port),
+                Optional.of(access),
+                client -> access.admits().test(client.getInetAddress()),
+                upstream,
+                observer,
+                faults);
     }
 
     private WitnessProxy(
             InetSocketAddress address,
             Optional<ProxyAccess> access,
+            Predicate<Socket> admits,
             Upstream upstream,
             TrafficObserver observer,
             WireFaults faults) {
         this.access = access;
+        this.admits = admits;
         this.upstream = upstream;
         this.observer = observer;
         this.faults = faults;
@@ -125,7 +141,7 @@ public final class WitnessProxy implements AutoCloseable {
         startDaemon("witness-port-" + listener.getLocalPort(), () -> {
             while (true) {
                 Socket client = listener.accept();
-                if (access.isPresent() && !access.get().admits().test(client.getInetAddress())) {
+                if (!admits.test(client)) {
                     client.close();
                     continue;
                 }

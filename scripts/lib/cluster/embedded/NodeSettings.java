@@ -33,6 +33,7 @@ import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.KRaftVersion;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Jvm;
+import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.Platform;
 
@@ -304,6 +305,7 @@ record NodeSettings(
         }
         return found.keySet().stream()
                 .findFirst()
-                .orElseGet(() -> Uuid.randomUuid().toString());
+                .orElseGet(() ->
+                        LabCluster.HOME_MARK + Uuid.randomUuid().toString().substring(LabCluster.HOME_MARK.length()));
     }
 }

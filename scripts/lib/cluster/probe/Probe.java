@@ -166,6 +166,26 @@ public class Probe {
                         + ", so producers" + " can't write there. Run './jbang health' for suggested fixes.");
     }
 
+    /** Throws an Exit unless the topic that was named has accepted every test record. */
+    public void requireWrites(List<ProbeAnswer> answers) {
+        if (topic == null) {
+            return;
+        }
+        if (!metadata.has(topic)) {
+            int code = metadata.topicsDescribed ? Cli.MISSED : Cli.INCOMPLETE;
+            throw new Cli.Exit(code, "Writes to " + topic + " weren't tested, because " + absence() + ".");
+        }
+
+        List<String> failed = answers.stream()
+                .filter(answer -> answer.question().startsWith("produce ") && !answer.isOk())
+                .map(ProbeAnswer::question)
+                .distinct()
+                .toList();
+        if (!failed.isEmpty()) {
+            throw new Cli.Exit(Cli.MISSED, "Writes to " + topic + " don't work: " + String.join(", ", failed) + ".");
+        }
+    }
+
     private void requireDescribed(ProbeAnswer answer) throws IOException {
         if (answer.isOk()) return;
         connection.requireReachable();

@@ -123,6 +123,7 @@ public class Cli extends ExitCodes {
             step.options.timeout = options.timeout;
             step.options.secrets = secrets;
             step.isAddressFromCaller = options.hasExplicitAddress();
+            step.options.homeAddresses = options.homeAddresses;
             step.options.hasDefaults = options.hasDefaults;
             return step;
         }
@@ -213,7 +214,7 @@ public class Cli extends ExitCodes {
 
         @Override
         public Clients clients() {
-            return options.resolve(this::sayOnce);
+            return options.resolve();
         }
 
         @Override

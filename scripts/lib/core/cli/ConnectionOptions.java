@@ -61,6 +61,9 @@ public class ConnectionOptions {
     /** Whether another cluster than the one in the user's home has supplied the defaults. */
     boolean hasDefaults;
 
+    /** The addresses that the user's home has supplied, or null if the user has named a cluster. */
+    String homeAddresses;
+
     /** Whether a property on the command line has replaced the address. */
     private boolean isAddressOverridden;
 
@@ -75,7 +78,7 @@ public class ConnectionOptions {
         }
     }
 
-    /** Call this before resolving, because the lab's defaults and warnings don't apply to another cluster. */
+    /** Call this before resolving, because the lab's defaults don't apply to another cluster. */
     public void connectWith(Map<String, String> properties) {
         commandProperties.clear();
         String addresses = properties.getOrDefault("bootstrap.servers", bootstrapServer);
@@ -86,7 +89,7 @@ public class ConnectionOptions {
     }
 
     /** Applies the lab's defaults. Each call reads the file, and a pipe can be read only once. */
-    public Clients resolve(Consumer<String> warnings) {
+    public Clients resolve() {
         // A shell disables a variable for one command by setting it to an empty string.
         if (Path.of("").equals(commandConfig)) {
             commandConfig = null;
@@ -97,21 +100,20 @@ public class ConnectionOptions {
             isAddressOverridden = true;
         }
 
-        boolean usesChosenHome = !hasDefaults && hasDefaultAddress() && LabCluster.CHOSEN_HOME.isPresent();
+        boolean usesHome = !hasDefaults && hasDefaultAddress();
+        boolean hasOwnFile = commandConfig != null && !commandConfig.equals(LabCluster.CLIENT_FILE);
         if (!hasDefaults) {
             applyDefaults(LabCluster.addresses(), LabCluster.CLIENT_FILE);
         }
 
         Properties properties = commandConfig == null ? new Properties() : readCommandConfig();
+        if (usesHome && !(hasOwnFile && properties.containsKey("bootstrap.servers"))) {
+            homeAddresses = bootstrapServer;
+        }
         if (hasExplicitAddress() || !properties.containsKey("bootstrap.servers")) {
             properties.put("bootstrap.servers", bootstrapServer);
         }
         properties.putAll(commandProperties);
-
-        if (usesChosenHome && LabCluster.isAt(properties.getProperty("bootstrap.servers")) && !LabCluster.isRunning()) {
-            warnings.accept("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to"
-                    + " another cluster. Run './jbang cluster status' to find out.");
-        }
         return adopt(properties);
     }
 
@@ -157,7 +159,11 @@ public class ConnectionOptions {
         // Kafka ignores the case of the protocol, and the spaces around it.
         UnaryOperator<String> normalize = protocol -> protocol.strip().toUpperCase(Locale.ROOT);
         properties.computeIfPresent("security.protocol", (name, value) -> normalize.apply(value.toString()));
-        return new Clients(properties, timeout, clusterName());
+        return new Clients(
+                properties,
+                timeout,
+                clusterName(),
+                !hasDefaults && !hasExplicitAddress() && bootstrapServer.equals(homeAddresses));
     }
 
     /** Names the cluster that is about to be changed, because the user may have forgotten a variable. */

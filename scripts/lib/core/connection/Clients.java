@@ -19,8 +19,12 @@ import org.apache.kafka.common.KafkaException;
  * The settings of the Kafka clients for one cluster.
  *
  * @param clusterName how an error message refers to the cluster
+ * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
  */
-public record Clients(Properties properties, Duration timeout, String clusterName) {
+public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
+    public Clients(Properties properties, Duration timeout, String clusterName) {
+        this(properties, timeout, clusterName, false);
+    }
 
     public String addresses() {
         return properties.getProperty("bootstrap.servers");
@@ -42,11 +46,11 @@ public record Clients(Properties properties, Duration timeout, String clusterNam
     }
 
     public Clients with(Map<String, ?> overrides) {
-        return new Clients(propertiesWith(overrides), timeout, clusterName);
+        return new Clients(propertiesWith(overrides), timeout, clusterName, isHomeDefault);
     }
 
     public Clients withTimeout(Duration other) {
-        return new Clients(properties, other, clusterName);
+        return new Clients(properties, other, clusterName, isHomeDefault);
     }
 
     /** Calls a client's constructor, and reports rejected properties as a usage error. */

@@ -156,6 +156,12 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                         .findFirst()
                         .orElseThrow();
                 choice.requireOnly(chosen.view);
+                if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
+                    throw new Exit(
+                            REFUSED,
+                            "The cluster at " + Endpoint.address(chosen.node) + " belongs to another KRAFT_LAB_HOME."
+                                    + " Start your own with './jbang cluster up', or name that one with -b.");
+                }
                 kept.complete(chosen.client);
                 return chosen;
             } catch (InterruptedException e) {

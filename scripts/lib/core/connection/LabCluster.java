@@ -14,6 +14,17 @@ public final class LabCluster {
     private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
     public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+    private static final String ID_PREFIX = "kraft";
+
+    /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
+    public static final String HOME_MARK = ID_PREFIX
+            + HexFormat.of()
+                    .toHexDigits(Path.of(HOME)
+                            .toAbsolutePath()
+                            .normalize()
+                            .toString()
+                            .hashCode());
+
     /**
      * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.
      */
@@ -43,6 +54,25 @@ public final class LabCluster {
         return addresses.stream()
                 .map(address -> address.replaceFirst(":\\d+$", ""))
                 .toList();
+    }
+
+    /** Other clusters, such as those from Compose, have no home. A home that was moved still has its nodes' files. */
+    static boolean belongsToAnotherHome(String clusterId) {
+        if (!clusterId.matches(ID_PREFIX + "\\p{XDigit}{8}.{9}") || clusterId.startsWith(HOME_MARK)) {
+            return false;
+        }
+
+        File[] nodes = CLIENT_FILE.getParent().toFile().listFiles();
+        return nodes == null || Arrays.stream(nodes).noneMatch(node -> hasDataOf(clusterId, node));
+    }
+
+    private static boolean hasDataOf(String clusterId, File node) {
+        try {
+            return Files.readString(node.toPath().resolve("data/meta.properties"))
+                    .contains(clusterId);
+        } catch (IOException notAFormattedNode) {
+            return false;
+        }
     }
 
     public static String addresses() {

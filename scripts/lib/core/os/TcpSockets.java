@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,9 +15,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -34,6 +38,7 @@ public final class TcpSockets {
     private static final int LOCAL_COLUMN = 1;
     private static final int REMOTE_COLUMN = 2;
     private static final int STATE_COLUMN = 3;
+    private static final int ACCOUNT_COLUMN = 7;
     private static final int INODE_COLUMN = 9;
     private static final int UNIX_INODE_COLUMN = 6;
     private static final String CONNECTING_STATE = "02";
@@ -43,7 +48,8 @@ public final class TcpSockets {
     private static final String CLOSED_COLUMNS = " 06 00000000:00000000 ";
 
     /** A socket that listens, is connecting or is connected. */
-    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, String state, String inode) {
+    public record TcpSocket(
+            InetSocketAddress local, InetSocketAddress remote, String state, String inode, String account) {
         public boolean isListening() {
             return state.equals(LISTENING_STATE);
         }
@@ -123,6 +129,19 @@ public final class TcpSockets {
         return read(Path.of("/proc", String.valueOf(pid), "net"), inode -> inode.matches("[1-9]\\d*"));
     }
 
+    /** Returns false if the client is another user's, or is in another network namespace or on another machine. */
+    public static boolean isFromOwnAccount(Socket accepted) {
+        Set<SocketAddress> ends = Set.of(accepted.getLocalSocketAddress(), accepted.getRemoteSocketAddress());
+        Map<SocketAddress, String> accountByEnd = new HashMap<>();
+        for (TcpSocket socket : inNetworkOf(ProcessHandle.current().pid())) {
+            if (ends.contains(socket.local) && ends.contains(socket.remote)) {
+                accountByEnd.put(socket.local, socket.account);
+            }
+        }
+        return accountByEnd.size() == ends.size()
+                && Set.copyOf(accountByEnd.values()).size() == 1;
+    }
+
     private static List<TcpSocket> read(Path directory, Predicate<String> isWantedInode) {
         List<TcpSocket> sockets = new ArrayList<>();
         for (String table : TABLES) {
@@ -138,7 +157,8 @@ public final class TcpSockets {
                                 parseAddress(columns[LOCAL_COLUMN]),
                                 parseAddress(columns[REMOTE_COLUMN]),
                                 columns[STATE_COLUMN],
-                                columns[INODE_COLUMN]));
+                                columns[INODE_COLUMN],
+                                columns[ACCOUNT_COLUMN]));
                     }
                 }
             } catch (IOException e) {

@@ -73,11 +73,11 @@ public final class LoadSeries {
         ClientHints.checkSpelling(properties, warning -> common.sayOnce(warning));
 
         common.nameCluster(properties);
-        String clusterName = common.options.clientsFor(properties).clusterName();
+        Clients clients = common.options.clientsFor(properties);
         if (overrides.containsKey("bootstrap.servers")) {
             // The next run must not inherit this run's addresses.
             common.options.bootstrapServer = sharedAddresses;
         }
-        return new Clients(properties, common.options.timeout, clusterName);
+        return clients;
     }
 }

@@ -148,7 +148,7 @@ public class CreateTopicCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Creator.Settings settings = settings();
-        Clients clients = connection.resolve(output::say);
+        Clients clients = connection.resolve();
         connection.announceCluster(output::say);
         output.requireWritableEvents();
 
@@ -185,8 +185,10 @@ public class CreateTopicCommand implements Callable<Integer> {
         requireCount("--partitions", partitions);
         requireCount("--replication-factor", replicationFactor);
         List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        Map<String, String> stripped = new TreeMap<>();
+        configs.forEach((name, value) -> stripped.put(name.strip(), value.strip()));
         var layout = new TopicLayout(
-                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, configs);
+                Optional.ofNullable(partitions), Optional.ofNullable(replicationFactor), assignment, stripped);
         return new Creator.Settings(topicNames(), layout, ifNotExists, connection.timeout);
     }
 

@@ -154,7 +154,7 @@ public final class Creator {
     private List<ReadyTopic> awaitAll() throws InterruptedException {
         List<ReadyTopic> ready = new ArrayList<>();
         for (String name : List.copyOf(pending.keySet())) {
-            List<TopicPartitionInfo> found = awaitInSync(name);
+            List<TopicPartitionInfo> found = awaitInSyncIfVisible(name);
             var partitions = found.stream().map(ReadyTopic.Partition::of).toList();
             var topic = new ReadyTopic(name, pending.remove(name), partitions, elapsedMs(), silentFollowers(found));
             ready.add(topic);
@@ -185,7 +185,7 @@ public final class Creator {
             } catch (InvalidReplicationFactorException e) {
                 throw cannotPlaceReplicas(topic, e);
             } catch (AuthorizationException e) {
-                String advice = ". Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
+                String advice = ". Grant it CREATE on the topic or on the cluster.";
                 throw new Exit(FAILED, "The principal isn't authorized to create topic " + topic + advice);
             } catch (AuthenticationException e) {
                 // This is an InvalidConfigurationException too, but it isn't about the topic.
@@ -214,6 +214,18 @@ public final class Creator {
                     ? new TopicPlan(topic, false, requested.numPartitions(), requested.replicationFactor())
                     : new TopicPlan(
                             topic, false, assignment.size(), assignment.get(0).size());
+        }
+    }
+
+    /** Returns no partitions if the principal was allowed to create the topic, but may not describe it. */
+    private List<TopicPartitionInfo> awaitInSyncIfVisible(String topic) throws InterruptedException {
+        try {
+            return awaitInSync(topic);
+        } catch (AuthorizationException e) {
+            if (pending.get(topic) != ReadyTopic.Origin.CREATED) {
+                throw e;
+            }
+            return List.of();
         }
     }
 

@@ -5,7 +5,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.util.Phrases;
 
-/** A topic whose partitions all have a leader and a full ISR. */
+/** A topic whose partitions all have a leader and a full ISR. It lists none if the principal may not see them. */
 public record ReadyTopic(
         String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {
 

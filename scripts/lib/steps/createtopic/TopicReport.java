@@ -42,7 +42,9 @@ final class TopicReport implements Creator.Listener {
                 ? "All replicas were in sync after " + topic.elapsedMs() + " ms."
                 : "The metadata shows a full ISR, but " + Phrases.nodeList(topic.silentFollowers())
                         + " can't be reached.";
-        output.say(outcome(topic.name(), topic.origin()) + ". " + state);
+        String unchecked = "Its replicas weren't checked, because the principal lacks DESCRIBE on the topic.";
+        output.say(outcome(topic.name(), topic.origin()) + ". "
+                + (topic.partitions().isEmpty() ? unchecked : state));
 
         var rows = topic.partitions().stream().map(TopicReport::fields).toList();
         output.emit(
@@ -110,7 +112,7 @@ final class TopicReport implements Creator.Listener {
         int width = requested.stream().mapToInt(String::length).reduce("TOPIC".length(), Math::max);
         boolean isSingle = requested.size() == 1 && topicArguments.size() <= 1;
         String format = (isSingle ? "%.0s" : "%-" + width + "s  ") + "%-10s %-7s %-12s %s";
-        if (!ready.isEmpty()) {
+        if (ready.stream().anyMatch(topic -> !topic.partitions().isEmpty())) {
             output.printRow(format, "TOPIC", "PARTITION", "LEADER", "REPLICAS", "ISR");
         }
         for (ReadyTopic topic : ready) {

@@ -60,7 +60,7 @@ public class FindControllerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         ControllerReport report = new ControllerReport(output, detailed);
-        Finder finder = new Finder(connection.resolve(output::say), report);
+        Finder finder = new Finder(connection.resolve(), report);
         try {
             if (watch) {
                 finder.watchUntil(new BrokenPipeDetector(output.out, output.json)::isBroken);

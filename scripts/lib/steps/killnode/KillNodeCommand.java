@@ -128,7 +128,7 @@ public class KillNodeCommand implements Callable<Integer> {
         Injector injector = accessOptions
                 .access()
                 .withOtherContainers()
-                .open(connection.timeout, connection::useLocalCluster, () -> connection.resolve(output::say));
+                .open(connection.timeout, connection::useLocalCluster, connection::resolve);
         connection.bootstrapServer = injector.addresses();
         FaultReport report = new FaultReport(output, injector.runtime(), lasting);
         report.announceRuntime();

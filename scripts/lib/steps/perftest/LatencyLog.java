@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.HdrHistogram.HistogramLogWriter;
 import scripts.lib.core.connection.Failures;
+import scripts.lib.core.os.EarlierResult;
 
 /** Writes an HdrHistogram log, if it has been opened. It stops at an error, because a gap would go unnoticed. */
 final class LatencyLog {
@@ -17,9 +18,9 @@ final class LatencyLog {
     private PrintStream out;
     private HistogramLogWriter writer;
 
-    void open(Path file, long startMs) {
+    Optional<EarlierResult> open(Path file, long startMs) {
         this.file = file;
-        ResultFiles.replaceFile("--hdr-log", file, stream -> {
+        return ResultFiles.write("--hdr-log", file, ResultFiles.Existing.KEEP, stream -> {
             out = new PrintStream(stream, false, UTF_8);
             writer = new HistogramLogWriter(out);
             writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.core.os.EarlierResult;
 
 /** Receives the progress of a load test. */
 public interface LoadListener {
     /** The brokers will create the topic. */
     default void onMissingTopic(String topic) {}
+
+    default void onFileKept(EarlierResult earlier) {}
 
     default void onWaiting(Instant start) {}
 

@@ -18,6 +18,7 @@ import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.util.Phrases;
 
 /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
@@ -48,6 +49,11 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
     @Override
     public void onWaiting(Instant start) {
         output.say("Connected. The load test will start at %s.", start);
+    }
+
+    @Override
+    public void onFileKept(EarlierResult earlier) {
+        output.say(earlier.describe());
     }
 
     @Override

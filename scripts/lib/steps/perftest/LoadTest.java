@@ -385,7 +385,7 @@ public final class LoadTest {
             }
 
             // Only a run that starts may replace an earlier ledger. A full disk should fail it now, not at its end.
-            ledger.ifPresent(RangeLedger::checkpoint);
+            ledger.flatMap(RangeLedger::start).ifPresent(listener::onFileKept);
 
             saturation = new Saturation(Runtime.getRuntime().availableProcessors(), connector.sampleCpu());
 
@@ -404,7 +404,7 @@ public final class LoadTest {
             meter.begin(startNanos);
             listener.onStart();
             if (recording.hdrLog().isPresent()) {
-                log.open(recording.hdrLog().get(), startMs);
+                log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
             }
             return startMs;
         } catch (Exception e) {

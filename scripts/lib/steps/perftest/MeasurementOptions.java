@@ -42,14 +42,14 @@ class MeasurementOptions {
             names = "--hdr-log",
             paramLabel = "FILE",
             description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
-                    + " merge-latency can read.")
+                    + " merge-latency can read. An earlier log is kept as FILE.before-N.")
     Path hdrLog;
 
     @Option(
             names = "--ledger",
             paramLabel = "FILE",
             description = "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
-                    + " for lost records.")
+                    + " for lost records. An earlier ledger is kept as FILE.before-N.")
     File ledger;
 
     LoadSettings.Recording toRecording() {

@@ -152,7 +152,7 @@ public class PerfTestCommand implements Callable<Integer> {
     Clients connect(Consumer<String> warnings) {
         connection.commandConfig = load.configFile().orElse(connection.commandConfig);
         connection.connectWith(load.commandProperties());
-        Properties properties = connection.resolve(warnings).properties();
+        Properties properties = connection.resolve().properties();
         load.addProducerProperties(properties);
         ClientHints.checkSpelling(properties, warnings);
 

@@ -21,6 +21,7 @@ import java.util.Properties;
 import java.util.TreeSet;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.kafka.Acks;
+import scripts.lib.core.os.EarlierResult;
 
 /**
  * Stores the ranges of acknowledged offsets for check-delivery (see docs/reference/file-formats.md). It doesn't
@@ -85,11 +86,20 @@ public final class RangeLedger {
         acknowledged.add(range);
     }
 
+    /** Writes the header, unless the file is a pipe, and returns the ledger that had this name before. */
+    Optional<EarlierResult> start() {
+        return isRewritable() ? write(ResultFiles.Existing.KEEP, Optional.empty()) : Optional.empty();
+    }
+
+    private boolean isRewritable() {
+        return Files.isRegularFile(file) || !Files.exists(file);
+    }
+
     /** Writes an unfinished ledger, unless that would take long or the file is a pipe. */
     public void checkpoint() {
         collect();
-        if ((Files.isRegularFile(file) || !Files.exists(file)) && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
-            write(Optional.empty());
+        if (isRewritable() && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
+            write(ResultFiles.Existing.REPLACE, Optional.empty());
         }
     }
 
@@ -99,13 +109,13 @@ public final class RangeLedger {
                 Output.ordered("end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
         line.putAll(Output.ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
         line.put("ts", Output.timestamp(Instant.now()));
-        write(Optional.of(line));
+        write(ResultFiles.Existing.REPLACE, Optional.of(line));
     }
 
-    private void write(Optional<Map<String, Object>> lastLine) {
+    private Optional<EarlierResult> write(ResultFiles.Existing existing, Optional<Map<String, Object>> lastLine) {
         List<Range> all = new ArrayList<>(acknowledged);
         all.addAll(twice);
-        ResultFiles.replaceFile("--ledger", file, stream -> {
+        return ResultFiles.write("--ledger", file, existing, stream -> {
             // The stream is closed separately, because a writer leaves it open if it can't flush.
             try (stream;
                     Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {

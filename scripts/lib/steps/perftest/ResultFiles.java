@@ -14,6 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.UUID;
 import scripts.lib.core.connection.Failures;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Writes a run's files without losing an earlier result or another program's file. */
@@ -27,17 +28,29 @@ public final class ResultFiles {
         void writeTo(OutputStream stream) throws IOException;
     }
 
+    /** A run keeps the file that it finds at its start, and then replaces only its own. */
+    enum Existing {
+        KEEP,
+        REPLACE
+    }
+
     /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
-    static void replaceFile(String option, Path file, FileContent content) {
+    static Optional<EarlierResult> write(String option, Path file, Existing existing, FileContent content) {
         Path draft = Path.of(file + ".new-" + UUID.randomUUID());
         try {
-            if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS)) {
-                content.writeTo(Files.newOutputStream(file));
-            } else {
+            boolean staysInPlace = Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
+            if (!staysInPlace) {
                 // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
                 content.writeTo(Files.newOutputStream(draft));
+            }
+
+            Optional<EarlierResult> earlier = existing == Existing.KEEP ? EarlierResult.keep(file) : Optional.empty();
+            if (staysInPlace) {
+                content.writeTo(Files.newOutputStream(file));
+            } else {
                 Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
             }
+            return earlier;
         } catch (IOException e) {
             draft.toFile().delete();
             throw new Exit(FAILED, Failures.notWritten(option + " " + file, e));

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.connection.Failures;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Collects the ledger's lines in memory, for one thread to write. See docs/reference/file-formats.md. */
@@ -28,7 +29,6 @@ public final class LedgerWriter implements Closeable {
     private static final String BEGINNING = "{\"ledger\":";
 
     private static final int FORMAT_VERSION = 2;
-    private static final int TAIL_BYTES = 1_000;
 
     private StringBuilder lines = new StringBuilder();
     private OutputStream out = OutputStream.nullOutputStream();
@@ -107,8 +107,8 @@ public final class LedgerWriter implements Closeable {
         }
     }
 
-    /** An unfinished ledger is the only evidence of its run, so this renames it, and returns its new name. */
-    Optional<Path> open(Path file, String runId) {
+    /** Returns the ledger that had this name before, if there was one. */
+    Optional<EarlierResult> open(Path file, String runId) {
         this.file = file;
         try {
             if (!Files.exists(file) || Files.isRegularFile(file)) {
@@ -123,32 +123,30 @@ public final class LedgerWriter implements Closeable {
     }
 
     /** The file gets its name only after its headers, so a killed producer leaves a readable ledger or none. */
-    private Optional<Path> replaceFile(String runId) throws IOException {
-        boolean keepsOld = isUnended(file);
+    private Optional<EarlierResult> replaceFile(String runId) throws IOException {
+        requireLedgerOrNothing();
         Path draft = Files.createFile(Path.of(file + ".new-" + runId));
         try {
             // Unlike a FileOutputStream, this stream lets Windows rename the file while it is open.
             out = Files.newOutputStream(draft);
             write();
-            Path kept = keepsOld ? Files.move(file, Path.of(file + ".before-" + runId)) : null;
+            Optional<EarlierResult> earlier = EarlierResult.keep(file);
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-            return Optional.ofNullable(kept);
+            return earlier;
         } finally {
             Files.deleteIfExists(draft);
         }
     }
 
-    public static boolean isUnended(Path file) throws IOException {
+    private void requireLedgerOrNothing() throws IOException {
         if (!Files.exists(file) || Files.size(file) == 0) {
-            return false;
+            return;
         }
 
         try (InputStream in = Files.newInputStream(file)) {
             if (!new String(in.readNBytes(BEGINNING.length()), UTF_8).equals(BEGINNING)) {
                 throw new IOException("the existing file isn't a producer ledger");
             }
-            in.skipNBytes(Files.size(file) - BEGINNING.length() - TAIL_BYTES);
-            return !new String(in.readNBytes(TAIL_BYTES), UTF_8).contains("\n{\"end\":true");
         }
     }
 

@@ -122,8 +122,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
                 paramLabel = "FILE",
                 description =
                         "Record the outcome of every send in this file, called the ledger, so that check-delivery can"
-                                + " check for lost records. If the file contains a ledger from a finished run, it is"
-                                + " overwritten. A ledger from an unfinished run is renamed so that it isn't lost.")
+                                + " check for lost records. An earlier ledger is kept as FILE.before-N.")
         File file;
 
         @Option(
@@ -194,7 +193,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
     private Clients connect(SendSettings.Delivery delivery) {
         Consumer<String> warnings = output::say;
         connection.connectWith(delivery.overrides());
-        Clients clients = connection.resolve(warnings);
+        Clients clients = connection.resolve();
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
         warnAboutSurprises(clients, delivery);

@@ -1,14 +1,14 @@
 package scripts.lib.steps.resilientproducer;
 
-import java.nio.file.Path;
 import java.util.Optional;
+import scripts.lib.core.os.EarlierResult;
 
 /**
  * Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not
  * block.
  */
 public interface SendListener {
-    default void onLedgerRenamed(Path unfinishedLedger) {}
+    default void onLedgerKept(EarlierResult earlier) {}
 
     default void onStart(SendSettings.EffectiveSettings effective) {}
 

@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static scripts.lib.core.util.ExitCodes.ALL_FAILED;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.core.util.Phrases;
@@ -97,10 +97,8 @@ final class SendReport extends SendEvents {
     }
 
     @Override
-    public void onLedgerRenamed(Path unfinishedLedger) {
-        output.say("The existing ledger " + settings.ledger().orElseThrow()
-                + " is incomplete, because its producer was killed or is" + " still running. The file was renamed to "
-                + unfinishedLedger + ".");
+    public void onLedgerKept(EarlierResult earlier) {
+        output.say(earlier.describe());
     }
 
     @Override

@@ -366,7 +366,7 @@ public class Sender {
 
         if (settings.ledger().isPresent()) {
             ledger.addHeaders(lanes, settings, effective, start);
-            ledger.open(settings.ledger().get(), settings.identity().runId()).ifPresent(listener::onLedgerRenamed);
+            ledger.open(settings.ledger().get(), settings.identity().runId()).ifPresent(listener::onLedgerKept);
         }
     }
 

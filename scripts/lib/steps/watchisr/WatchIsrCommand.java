@@ -107,7 +107,7 @@ public class WatchIsrCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        clients = connection.resolve(output::say);
+        clients = connection.resolve();
         Watcher watcher = new Watcher(
                 this::currentClients, new WatchSettings(topics, internal, interval, until != null && !once));
 
@@ -145,7 +145,7 @@ public class WatchIsrCommand implements Callable<Integer> {
     /** The lab's cluster may start after this command, and it writes its client properties only then. */
     private Clients currentClients() {
         if (connection.commandConfig == null) {
-            clients = connection.resolve(repeatedWarning -> {});
+            clients = connection.resolve();
         }
         return clients;
     }

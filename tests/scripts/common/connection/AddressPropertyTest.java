@@ -32,7 +32,7 @@ class AddressPropertyTest {
         FindMaxRate       | --record-size 1 --slo p99=1s --command-property ADDRESS
         CompareSettings   | --record-size 1 --setting ADDRESS --setting ADDRESS
         """)
-    void theLabsWarningAndCredentialsAreLeftOut(String script, String options) throws Exception {
+    void theLabsCredentialsAreLeftOut(String script, String options) throws Exception {
         try (Socket closedPort = new Socket();
                 Socket labPort = new Socket()) {
             String address = reserve(closedPort);
@@ -45,7 +45,6 @@ class AddressPropertyTest {
 
             assertEquals(Cli.UNREACHABLE, command.awaitExit(), command.text());
             assertTrue(command.text().contains(address), command.text());
-            assertFalse(command.text().contains("default ports"), command.text());
             assertFalse(command.text().contains(labFile.toString()), command.text());
         }
     }

@@ -41,10 +41,7 @@ class WitnessKillTest {
                     WireClient client = new WireClient("app", port)) {
                 produce(client);
                 assertTrue(
-                        restarted
-                                .output()
-                                .contains("its witness proxy was killed or is still running. The file was renamed to "),
-                        restarted.output());
+                        restarted.output().contains("is from an earlier run, so it was kept as "), restarted.output());
             }
         }
 

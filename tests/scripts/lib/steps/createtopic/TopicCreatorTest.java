@@ -73,6 +73,26 @@ class TopicCreatorTest {
     }
 
     @Test
+    void succeedsWithOnlyThePermissionToCreateAndSaysWhatItCouldNotCheck() {
+        brokers.deniesDescribingTopics = true;
+
+        var run = TestCluster.run(CreateTopic::run, "new", "-b", brokers.address())
+                .exits(Cli.OK);
+
+        assertTrue(run.err().contains("Created topic new. Its replicas weren't checked"), run.err());
+        assertEquals("", run.out());
+    }
+
+    @Test
+    void ignoresTheSpacesAroundASetting() throws Exception {
+        var run = TestCluster.run(
+                CreateTopic::run, "new", "--config", "retention.ms = 5", "--json", "-b", brokers.address());
+
+        assertEquals(
+                Map.of("retention.ms", "5"), run.exits(Cli.OK).event("topic").get("configs"));
+    }
+
+    @Test
     void completesTheOtherTopicsBeforeItReportsADifference() {
         var layout = new TopicLayout(Optional.of(8), Optional.empty(), List.of(), Map.of());
         List<String> ready = new ArrayList<>();

@@ -86,6 +86,17 @@ class PerfEngineTest {
     }
 
     @Test
+    void keepsTheLedgerOfAnEarlierRunButNoneOfItsOwnCheckpoints(@TempDir Path directory) throws Exception {
+        String earlierRun = RangeLedger.BEGINNING + "1}\n";
+        ledger = Optional.of(Files.writeString(directory.resolve("ledger"), earlierRun));
+
+        measure(new LoadSettings.Pace(UNLIMITED, 0, LoadSettings.Pace.FOREVER, 0, Optional.empty()), QUIET);
+
+        assertEquals(earlierRun, Files.readString(directory.resolve("ledger.before-1")));
+        assertEquals(2, directory.toFile().list().length);
+    }
+
+    @Test
     void sendsNothingIfItConnectsAfterTheStart(@TempDir Path directory) throws Exception {
         String earlierRun = RangeLedger.BEGINNING + "1}\n";
         ledger = Optional.of(Files.writeString(directory.resolve("ledger"), earlierRun));

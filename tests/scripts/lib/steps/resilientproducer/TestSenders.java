@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.os.EarlierResult;
 import support.TestCluster;
 
 /** Creates resilient-producer's engine for the cluster tests, which describe their load with its options. */
@@ -34,14 +35,14 @@ public final class TestSenders {
         ResilientProducerCommand command = new ResilientProducerCommand();
         command.runner().commandLine.parseArgs(options);
         SendSettings settings = command.settings();
-        return new Sender(command.connection.resolve(warning -> {}), settings, listener.apply(settings));
+        return new Sender(command.connection.resolve(), settings, listener.apply(settings));
     }
 
-    /** Writes a ledger as a producer does, and returns the new name of the unfinished ledger that it has replaced. */
+    /** Writes a ledger as a producer does, and returns the new name of the ledger that it has replaced. */
     public static Optional<Path> writeLedger(Path file, List<String> headers, List<String> records) throws IOException {
         try (var writer = new LedgerWriter()) {
             headers.forEach(writer::add);
-            Optional<Path> renamed = writer.open(file, "x");
+            Optional<Path> renamed = writer.open(file, "x").map(EarlierResult::keptAs);
 
             records.forEach(writer::add);
             writer.write();

@@ -25,15 +25,17 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.Diagnosis;
-import scripts.lib.checks.delivery.LoadLedger;
+import scripts.lib.checks.delivery.LedgerKind;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.checks.delivery.PowerLoss;
+import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.stored.UncheckedTrafficWriter;
+import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
@@ -124,15 +126,21 @@ public class CheckDelivery implements Callable<Integer> {
     public Integer call() throws Exception {
         word.requireUsable(word.stored != null);
         if (word.stored != null) return checkWord();
-        boolean isLoad = LoadLedger.isLoadLedger(files().get(0));
-        if (isLoad && eventsFrom != null) {
+        Map<LedgerKind, List<File>> ledgers = LedgerKind.sort(files());
+        if (ledgers.keySet().equals(Set.of(LedgerKind.LOAD)) && eventsFrom != null) {
             throw new Cli.Exit(
                     2,
                     "--events-from doesn't work with a perf ledger, which has no timestamps. Remove the"
                             + " option, or pass a ledger from resilient-producer.");
         }
-        junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics.filter()));
-        return runAndPrint(() -> check(isLoad));
+        junit.expect(() -> {
+            List<JUnitReport.TestCase> testCases = new ArrayList<>();
+            for (List<File> ofOneKind : ledgers.values()) {
+                testCases.addAll(DeliveryTestCases.forLedgers("check-delivery", ofOneKind, topics.filter()));
+            }
+            return testCases.stream().distinct().toList();
+        });
+        return runAndPrint(() -> checkEachKind(ledgers));
     }
 
     private int runAndPrint(Callable<List<Verdict<?>>> check) throws Exception {
@@ -157,21 +165,30 @@ public class CheckDelivery implements Callable<Integer> {
                 ReportedStoredCheck.run(ResultWriter.recordingIn(common), said, word.recordId(), where, Map.of())));
     }
 
-    private List<Verdict<?>> check(boolean isLoad) throws Exception {
-        if (isLoad) {
-            PowerLoss powerLoss = PowerCuts.read(files().get(0), null);
-            return List.copyOf(
-                    DeliveryCheck.checkLoad(ResultWriter.recordingIn(common), files(), topics.filter(), powerLoss));
+    private List<Verdict<?>> checkEachKind(Map<LedgerKind, List<File>> ledgers) throws Exception {
+        List<Verdict<?>> verdicts = new ArrayList<>();
+        for (var entry : LedgerKind.divide(topics.filter(), ledgers).entrySet()) {
+            if (verdicts.stream().noneMatch(verdict -> verdict.outcome().interrupted())) {
+                verdicts.addAll(check(entry.getKey(), ledgers.get(entry.getKey()), entry.getValue()));
+            }
         }
-        if (!DeliveryCheck.isWitnessed(files().get(0))) {
-            return List.copyOf(DeliveryCheck.checkEachTopic(
-                    ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter()));
+        return verdicts;
+    }
+
+    private List<Verdict<?>> check(LedgerKind kind, List<File> ledgers, TopicFilter filter) throws Exception {
+        if (kind == LedgerKind.LOAD) {
+            PowerLoss powerLoss = PowerCuts.read(ledgers.get(0), null);
+            return List.copyOf(DeliveryCheck.checkLoad(ResultWriter.recordingIn(common), ledgers, filter, powerLoss));
+        }
+        if (kind == LedgerKind.PRODUCER) {
+            return List.copyOf(
+                    DeliveryCheck.checkEachTopic(ResultWriter.recordingIn(common), ledgers, eventsFrom, filter));
         }
 
-        List<String> unchecked = UncheckedTrafficWriter.emit(UncheckedTraffic.find(files()), Diagnosis.ENGLISH, common);
+        List<String> unchecked = UncheckedTrafficWriter.emit(UncheckedTraffic.find(ledgers), Diagnosis.ENGLISH, common);
         output.addUnchecked(unchecked);
         try {
-            return DeliveryCheck.checkClients(ResultWriter.recordingIn(common), files(), eventsFrom, topics.filter());
+            return DeliveryCheck.checkClients(ResultWriter.recordingIn(common), ledgers, eventsFrom, filter);
         } catch (Cli.Exit noVerdict) {
             unchecked.forEach(sentence -> common.say("%s", sentence));
             throw noVerdict;

@@ -3,6 +3,7 @@
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
+//SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogFiles.java

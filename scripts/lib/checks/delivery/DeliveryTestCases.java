@@ -54,14 +54,14 @@ public final class DeliveryTestCases {
         return JUnitReport.testCases(className, EnumSet.allOf(ConsumerAnomaly.class));
     }
 
-    private static Set<String> loadTopics(File ledger) throws IOException {
+    static Set<String> loadTopics(File ledger) throws IOException {
         Map<String, LoadChecker> checkersByTopic = new LinkedHashMap<>();
         LoadLedger.read(ledger, checkersByTopic);
         return checkersByTopic.keySet();
     }
 
     /** Only a witness ledger can cover several topics. For other ledgers, reading the header is enough. */
-    private static List<String> producerTopics(File ledger) throws IOException {
+    static List<String> producerTopics(File ledger) throws IOException {
         if (DeliveryCheck.isWitnessed(ledger)) {
             return LedgerReader.read(ledger).stream()
                     .map(producer -> producer.topic)

@@ -195,7 +195,7 @@ public final class LedgerReader {
     private boolean beginsAnotherFile(ProducerLedger ledger) {
         if (producers.isEmpty()) return false;
         ProducerLedger before = producers.get(producers.size() - 1).ledger;
-        return ledger.witnessed == null || before.witnessed == null ? isBegun : !ledger.isOfSameRun(before);
+        return !ledger.isOfSameRun(before) || (isBegun && (ledger.witnessed == null || before.witnessed == null));
     }
 
     private ProducerLedger head(Map<String, Object> head) {
@@ -393,7 +393,7 @@ public final class LedgerReader {
         }
 
         String text() {
-            return new String(bytes, from, to - from, StandardCharsets.UTF_8);
+            return TextFile.withoutMarks(new String(bytes, from, to - from, StandardCharsets.UTF_8));
         }
 
         /** Reads the line, if it is an acknowledgement with its fields in the order in which a producer writes them. */

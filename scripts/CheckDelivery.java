@@ -165,13 +165,29 @@ public class CheckDelivery implements Callable<Integer> {
                 ReportedStoredCheck.run(ResultWriter.recordingIn(common), said, word.recordId(), where, Map.of())));
     }
 
+    /** If one kind can't be checked, that ends the command, unless another kind has proved an anomaly. */
     private List<Verdict<?>> checkEachKind(Map<LedgerKind, List<File>> ledgers) throws Exception {
         List<Verdict<?>> verdicts = new ArrayList<>();
+        List<Cli.Exit> problems = new ArrayList<>();
         for (var entry : LedgerKind.divide(topics.filter(), ledgers).entrySet()) {
-            if (verdicts.stream().noneMatch(verdict -> verdict.outcome().interrupted())) {
+            try {
                 verdicts.addAll(check(entry.getKey(), ledgers.get(entry.getKey()), entry.getValue()));
+            } catch (Cli.Exit noVerdict) {
+                if (noVerdict.code == Cli.INTERRUPTED) {
+                    throw noVerdict;
+                }
+                problems.add(noVerdict);
+            }
+            if (verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted())) {
+                break;
             }
         }
+
+        boolean hasFailed = !verdicts.isEmpty() && VerdictRule.of(verdicts).exitCode() == Cli.ANOMALY;
+        if (!problems.isEmpty() && !hasFailed) {
+            throw problems.get(0);
+        }
+        problems.forEach(problem -> common.say(problem.getMessage()));
         return verdicts;
     }
 

@@ -44,7 +44,8 @@ import scripts.lib.core.cli.TerminalWidth;
                     + " deletes the temporary topic and consumer group that it created.",
             "",
             "The exit code is 11 if the quorum is lost, and 15 if the topic specified with --topic doesn't exist, has"
-                    + " a partition without a leader, or has a write that fails or hangs."
+                + " a partition without a leader, or has a write that fails or hangs. It is 14 if the cluster doesn't"
+                + " describe that topic in time."
         })
 public class ProbeCluster implements Callable<Integer> {
     @Option(

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 25cd834f
+// The formatter notices an edit by this checksum: d848a87b
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -1237,6 +1237,9 @@ public class ResilientProducer implements Callable<Integer> {
         Optional<EarlierResult> open(Path file, String runId) {
             this.file = file;
             try {
+                if (Files.isSymbolicLink(file) && Files.isRegularFile(file)) {
+                    this.file = file.toRealPath();
+                }
                 if (!Files.exists(file) || Files.isRegularFile(file)) {
                     return replaceFile(runId);
                 }

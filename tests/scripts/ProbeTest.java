@@ -437,9 +437,10 @@ public class ProbeTest {
                 TOPIC);
         assertEquals(Set.of(), first, "has hung");
         assertTrue(State.now().topics.contains(TOPIC), run.toString());
-        assertEquals(0, run.code(), run.toString());
+        assertEquals(Cli.INCOMPLETE, run.code(), run.toString());
         assertFalse(run.out().contains("This check would create"), run.out());
-        assertEquals("Using a temporary topic, because the cluster did not describe its topics.\n", run.err());
+        String reason = ", because the cluster did not describe its topics.\n";
+        assertEquals("Using a temporary topic" + reason + "Writes to " + TOPIC + " weren't tested" + reason, run.err());
         nothingIsLeft(before);
     }
 

@@ -372,6 +372,18 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals("1 " + broken, run.code() + " " + run.err());
     }
 
+    @Test
+    void aLedgerWithoutAVerdictNeitherPassesNorHidesAnothersFailure() throws Exception {
+        quietRun();
+        Path idle = Files.writeString(
+                TestCluster.HOME.resolve("idle.jsonl"),
+                "{\"ledger\":4,\"run\":\"w\",\"consumer\":1,\"client\":\"c\"}\n");
+        TestCluster.run(CheckDelivery::run, ledger.toString(), idle.toString()).exits(14);
+
+        plant(0, "run" + runs + "/p/1");
+        TestCluster.run(CheckDelivery::run, idle.toString(), ledger.toString()).exits(13);
+    }
+
     private void assertNextRunKeepsTheLedger() throws Exception {
         String[] again = ("--topic " + TOPIC + " --ledger " + ledger + " --rate 1000 --count 100").split(" ");
         TestCluster.Run next =

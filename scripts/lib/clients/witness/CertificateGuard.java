@@ -19,7 +19,7 @@ final class CertificateGuard {
             throw new Cli.Exit(
                     Cli.REFUSED,
                     "The proxy would lend your client certificate to anyone who connects, because only Linux shows who"
-                            + " that is. Use a listener with SASL, and a --command-config file without a key store.");
+                            + " that is. Log in with SASL instead, as on a cluster with '--security sasl-tls'.");
         }
     }
 

@@ -111,6 +111,9 @@ public final class LedgerWriter implements Closeable {
     Optional<EarlierResult> open(Path file, String runId) {
         this.file = file;
         try {
+            if (Files.isSymbolicLink(file) && Files.isRegularFile(file)) {
+                this.file = file.toRealPath();
+            }
             if (!Files.exists(file) || Files.isRegularFile(file)) {
                 return replaceFile(runId);
             }

@@ -13,9 +13,11 @@ package scripts;
 
 import java.io.File;
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,6 +44,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.checks.JUnitOption;
 import scripts.lib.options.checks.StoredOptions;
+import scripts.lib.options.checks.TimeConverter;
 import scripts.lib.options.checks.TopicOption;
 import scripts.lib.options.checks.VerdictOutput;
 
@@ -100,6 +103,14 @@ public class CheckDelivery implements Callable<Integer> {
     @Mixin
     StoredOptions word = new StoredOptions();
 
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "With --stored, ignore records whose timestamps are before this time, at which your program"
+                    + " started. An example is 2027-01-05T09:30:00Z.")
+    Instant since;
+
     @Mixin
     TopicOption topics = new TopicOption();
 
@@ -124,8 +135,10 @@ public class CheckDelivery implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        junit.requireUsable();
         word.requireUsable(word.stored != null);
         if (word.stored != null) return checkWord();
+        Cli.require(since == null, "--since works only with --stored, because a ledger identifies its own records.");
         Map<LedgerKind, List<File>> ledgers = LedgerKind.sort(files());
         if (ledgers.keySet().equals(Set.of(LedgerKind.LOAD)) && eventsFrom != null) {
             throw new Cli.Exit(
@@ -160,9 +173,9 @@ public class CheckDelivery implements Callable<Integer> {
         Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
-        LogFiles.readAll(files(), said);
-        return runAndPrint(() -> List.of(
-                ReportedStoredCheck.run(ResultWriter.recordingIn(common), said, word.recordId(), where, Map.of())));
+        LogFiles.Origin log = LogFiles.readAll(files(), said);
+        return runAndPrint(() -> List.of(ReportedStoredCheck.runOnLog(
+                ResultWriter.recordingIn(common), said, word.recordId(), where, log, Optional.ofNullable(since))));
     }
 
     /** If one kind can't be checked, that ends the command, unless another kind has proved an anomaly. */

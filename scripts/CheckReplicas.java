@@ -79,6 +79,7 @@ public class CheckReplicas implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        junit.requireUsable();
         home.connectIfTyped(common);
         ReplicaCheck check = new ReplicaCheck(common, common, topics, home.dataDir);
         junit.expect(() -> List.of(ReplicaVerdict.QUESTION));

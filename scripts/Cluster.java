@@ -35,6 +35,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.NamedCluster;
+import scripts.lib.core.cli.PipeLimitStream;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.cluster.ClusterOptions;
 import scripts.lib.options.cluster.NodesFolder;
@@ -130,7 +131,7 @@ public class Cluster implements Callable<Integer> {
     public Integer call() throws Exception {
         action.requireArguments(node);
         if (action == ClusterAction.LOGS && explain && "-".equals(node)) {
-            NodeLog.explain(System.in, lines, common.out);
+            NodeLog.explain(new PipeLimitStream(System.in), lines, common.out);
             return 0;
         }
         if (action == ClusterAction.DOWNLOAD) {

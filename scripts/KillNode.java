@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 768163e9
+// The formatter notices an edit by this checksum: 091ffc14
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -5898,16 +5898,13 @@ public class KillNode implements Callable<Integer> {
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+        private static final String HOME_PATH =
+                Path.of(HOME).toAbsolutePath().normalize().toString();
         private static final String ID_PREFIX = "kraft";
 
         /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
         public static final String HOME_MARK = ID_PREFIX
-                + HexFormat.of()
-                        .toHexDigits(Path.of(HOME)
-                                .toAbsolutePath()
-                                .normalize()
-                                .toString()
-                                .hashCode());
+                + UUID.nameUUIDFromBytes(HOME_PATH.getBytes(UTF_8)).toString().substring(0, 8);
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.

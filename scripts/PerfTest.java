@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ed01913b
+// The formatter notices an edit by this checksum: c80193c5
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -1413,7 +1413,7 @@ public class PerfTest implements Callable<Integer> {
 
         /** Writes the header, unless the file is a pipe, and returns the ledger that had this name before. */
         Optional<EarlierResult> start() {
-            return isRewritable() ? write(ResultFiles.Existing.KEEP, Optional.empty()) : Optional.empty();
+            return isRewritable() ? write(Optional.empty()) : Optional.empty();
         }
 
         private boolean isRewritable() {
@@ -1424,7 +1424,7 @@ public class PerfTest implements Callable<Integer> {
         public void checkpoint() {
             collect();
             if (isRewritable() && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
-                write(ResultFiles.Existing.REPLACE, Optional.empty());
+                write(Optional.empty());
             }
         }
 
@@ -1434,13 +1434,13 @@ public class PerfTest implements Callable<Integer> {
                     "end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
             line.putAll(Output.ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
             line.put("ts", Output.timestamp(Instant.now()));
-            write(ResultFiles.Existing.REPLACE, Optional.of(line));
+            write(Optional.of(line));
         }
 
-        private Optional<EarlierResult> write(ResultFiles.Existing existing, Optional<Map<String, Object>> lastLine) {
+        private Optional<EarlierResult> write(Optional<Map<String, Object>> lastLine) {
             List<Range> all = new ArrayList<>(acknowledged);
             all.addAll(twice);
-            return ResultFiles.write("--ledger", file, existing, stream -> {
+            return ResultFiles.write("--ledger", file, Optional.of("\"run\":\"" + header.get("run") + "\""), stream -> {
                 // The stream is closed separately, because a writer leaves it open if it can't flush.
                 try (stream;
                         Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {
@@ -1523,7 +1523,7 @@ public class PerfTest implements Callable<Integer> {
 
         Optional<EarlierResult> open(Path file, long startMs) {
             this.file = file;
-            return ResultFiles.write("--hdr-log", file, ResultFiles.Existing.KEEP, stream -> {
+            return ResultFiles.write("--hdr-log", file, Optional.empty(), stream -> {
                 out = new PrintStream(stream, false, UTF_8);
                 writer = new HistogramLogWriter(out);
                 writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");
@@ -1568,16 +1568,13 @@ public class PerfTest implements Callable<Integer> {
             void writeTo(OutputStream stream) throws IOException;
         }
 
-        /** A run keeps the file that it finds at its start, and then replaces only its own. */
-        enum Existing {
-            KEEP,
-            REPLACE
-        }
-
         /**
          * Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place.
+         *
+         * @param mark a file with this text near its start is this run's and is replaced, and any other is kept under
+         * another name
          */
-        static Optional<EarlierResult> write(String option, Path file, Existing existing, FileContent content) {
+        static Optional<EarlierResult> write(String option, Path file, Optional<String> mark, FileContent content) {
             Path draft = Path.of(file + ".new-" + UUID.randomUUID());
             try {
                 boolean staysInPlace = Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
@@ -1586,8 +1583,8 @@ public class PerfTest implements Callable<Integer> {
                     content.writeTo(Files.newOutputStream(draft));
                 }
 
-                Optional<EarlierResult> earlier =
-                        existing == Existing.KEEP ? EarlierResult.keep(file) : Optional.empty();
+                boolean isOwn = mark.isPresent() && headOf(file).contains(mark.get());
+                Optional<EarlierResult> earlier = isOwn ? Optional.empty() : EarlierResult.keep(file);
                 if (staysInPlace) {
                     content.writeTo(Files.newOutputStream(file));
                 } else {
@@ -1624,13 +1621,15 @@ public class PerfTest implements Callable<Integer> {
             Usage.refuse(Files.isDirectory(file), file + " is a directory." + advice);
             Usage.refuse(!hasParent, "The parent directory of " + file + " doesn't exist." + advice);
 
-            if (Files.isRegularFile(file) && Files.size(file) > 0) {
-                try (InputStream in = Files.newInputStream(file)) {
-                    String head = new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
-                    boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
-                    Usage.refuse(
-                            !isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
-                }
+            String head = headOf(file);
+            boolean isOurs = head.isEmpty() || head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
+            Usage.refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
+        }
+
+        private static String headOf(Path file) throws IOException {
+            try (InputStream in =
+                    Files.isRegularFile(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+                return new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
             }
         }
     }
@@ -4480,16 +4479,13 @@ public class PerfTest implements Callable<Integer> {
         private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
         public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+        private static final String HOME_PATH =
+                Path.of(HOME).toAbsolutePath().normalize().toString();
         private static final String ID_PREFIX = "kraft";
 
         /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
         public static final String HOME_MARK = ID_PREFIX
-                + HexFormat.of()
-                        .toHexDigits(Path.of(HOME)
-                                .toAbsolutePath()
-                                .normalize()
-                                .toString()
-                                .hashCode());
+                + UUID.nameUUIDFromBytes(HOME_PATH.getBytes(UTF_8)).toString().substring(0, 8);
 
         /**
          * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.

@@ -5,5 +5,6 @@
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/options/checks/JUnitOption.java
 //SOURCES ../lib/options/checks/VerdictOutput.java

@@ -11,5 +11,6 @@
 //SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/options/checks/JUnitOption.java
 //SOURCES ../lib/options/checks/VerdictOutput.java

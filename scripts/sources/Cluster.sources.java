@@ -4,8 +4,10 @@
 //SOURCES ../lib/cluster/embedded/ClusterStatus.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/NodeLog.java
+//SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/NamedCluster.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/options/cluster/BrokerPropertyOption.java
 //SOURCES ../lib/options/cluster/ClusterOptions.java

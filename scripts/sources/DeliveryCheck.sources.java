@@ -43,7 +43,9 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/StoredFields.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/util/Checksum.java

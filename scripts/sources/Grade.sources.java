@@ -37,6 +37,7 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/WithoutConnection.java
 //SOURCES ../lib/core/os/ChecksumFile.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java
 //SOURCES ../lib/teaching/grade/Assignment.java

@@ -25,8 +25,9 @@
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
+//SOURCES ../lib/checks/delivery/JoinedLedgers.java
+//SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
-//SOURCES ../lib/checks/reported/LogFiles.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java
 //SOURCES ../lib/checks/reported/SkipEvidence.java
 //SOURCES ../lib/checks/stored/ReplicaResultWriter.java

@@ -9,7 +9,9 @@
 //SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
 //SOURCES ../lib/clients/group/GroupEvent.java
+//SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java

@@ -17,7 +17,9 @@
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
+//SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventReader.java

@@ -25,4 +25,5 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/os/DockerCommand.java
+//SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/util/Checksum.java

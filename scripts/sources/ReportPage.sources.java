@@ -111,3 +111,4 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/core/os/ChecksumFile.java
+//SOURCES ../lib/core/os/EarlierResult.java

@@ -1,9 +1,14 @@
 // Generated for scripts/lib/checks/reported/ReportedStoredCheck.java by './jbang format'. Do not edit.
 //SOURCES TopicReader.sources.java
 //SOURCES ../lib/checks/log/EndOffsets.java
+//SOURCES ../lib/checks/reported/EarlierRuns.java
 //SOURCES ../lib/checks/reported/IdEncoding.java
 //SOURCES ../lib/checks/reported/IdSuggestion.java
 //SOURCES ../lib/checks/reported/LenientText.java
+//SOURCES ../lib/checks/reported/LineSplitter.java
+//SOURCES ../lib/checks/reported/LogFiles.java
+//SOURCES ../lib/checks/reported/OutputBursts.java
+//SOURCES ../lib/checks/reported/ProgramOutput.java
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
 //SOURCES ../lib/checks/reported/RepeatedIds.java
@@ -12,6 +17,11 @@
 //SOURCES ../lib/checks/reported/ReportedRecordsCheck.java
 //SOURCES ../lib/checks/reported/ReportedStoredCheck.java
 //SOURCES ../lib/checks/reported/ReportedVerdict.java
+//SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/verdict/StoredFields.java
+//SOURCES ../lib/core/cli/FilePart.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
+//SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/util/Guarantee.java

@@ -19,9 +19,11 @@
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/core/cli/ClientHints.java
+//SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/LineLimitStream.java
 //SOURCES ../lib/core/cli/OutputQueue.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/cli/TextFile.java

@@ -5,14 +5,12 @@
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
+//SOURCES ../lib/checks/delivery/JoinedLedgers.java
+//SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
-//SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogPart.java
-//SOURCES ../lib/checks/reported/OutputBursts.java
 //SOURCES ../lib/checks/reported/OutputFollower.java
-//SOURCES ../lib/checks/reported/ProgramOutput.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java
-//SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
 //SOURCES ../lib/checks/reported/SkipEvidence.java
 //SOURCES ../lib/checks/stored/ResultWriter.java

@@ -3,6 +3,7 @@ package scripts.crashtest.options;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +91,8 @@ public final class ArgumentFiles {
 
     private static List<String> read(Path file) {
         List<String> lines = new ArrayList<>();
-        try (BufferedReader reader =
-                TextFile.newReader(TextFile.decode(new ByteArrayInputStream(TextDecoder.readSmallFile(file))))) {
+        try (InputStream in = TextFile.openWithoutLimit(file.toFile())) {
+            BufferedReader reader = TextFile.newReader(new ByteArrayInputStream(TextDecoder.readSmall(in)));
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(prepare(TextFile.requireUtf8(file, line), file + ", line " + (lines.size() + 1)));
             }

@@ -24,6 +24,7 @@ import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Session;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.engine.LabFolder;
@@ -103,6 +104,7 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
     }
 
     private int present(FoundOptions found, Path file) throws IOException {
+        EarlierResult.keep(file).ifPresent(earlier -> common.say("%s", Cli.printable(earlier.describe())));
         Files.write(file, found.lines());
         common.emit(
                 "crash-test-options", "complete", found.isComplete(), "file", file.toString(), "lines", found.lines());

@@ -20,7 +20,7 @@ import scripts.lib.experiments.engine.LabFolder;
  */
 public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
     /** The marker stays in case the deletion is interrupted, and the options stay because users edit them. */
-    private static final Pattern KEPT = Pattern.compile("\\.kraft-lab|crash-test\\.args");
+    private static final Pattern KEPT = Pattern.compile("\\.kraft-lab|crash-test\\.args(\\.before-\\d+)?");
 
     private static final Pattern LOCK = Pattern.compile("\\.kraft-lab-lock");
 
@@ -100,14 +100,16 @@ public record OutDirectory(Path path, boolean replaces, Set<Path> ownFiles) {
 
     private List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
-            return entries.filter(entry -> ownFiles.stream().noneMatch(own -> isSamePath(own, entry)))
+            return entries.filter(entry -> ownFiles.stream().noneMatch(own -> isCopyOf(own, entry)))
                     .sorted()
                     .toList();
         }
     }
 
-    private static boolean isSamePath(Path first, Path second) {
-        return first.toAbsolutePath().normalize().equals(second.toAbsolutePath().normalize());
+    /** An option's file includes the copies that are kept from earlier runs. */
+    private static boolean isCopyOf(Path own, Path entry) {
+        String name = entry.toAbsolutePath().normalize().toString().replaceFirst("\\.before-\\d+$", "");
+        return own.toAbsolutePath().normalize().toString().equals(name);
     }
 
     private static boolean matches(Pattern name, Path entry) {

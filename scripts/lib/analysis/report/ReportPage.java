@@ -95,7 +95,7 @@ public final class ReportPage {
     }
 
     /** Recognizes a page of report by its head; an empty file is nobody's. */
-    private static boolean isPage(Path file) throws IOException {
+    public static boolean isPage(Path file) throws IOException {
         if (!Files.isRegularFile(file)) return false;
         try (InputStream in = Files.newInputStream(file)) {
             String head = new String(in.readNBytes(2000), StandardCharsets.UTF_8);

@@ -43,7 +43,7 @@ public final class ReportServer {
         Daemons.start("stdin", () -> {
             try {
                 run.readStdin();
-            } catch (IOException e) {
+            } catch (IOException | Cli.Exit e) {
                 run.note("note.stdin-failed", e.getMessage());
             }
         });

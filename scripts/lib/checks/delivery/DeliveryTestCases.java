@@ -20,7 +20,7 @@ public final class DeliveryTestCases {
     public static List<TestCase> forLedgers(String check, List<File> ledgers, TopicFilter topics) throws IOException {
         Set<TestCase> testCases = new LinkedHashSet<>();
         for (File ledger : ledgers) {
-            boolean isLoad = LoadLedger.isLoadLedger(ledger);
+            boolean isLoad = LedgerKind.of(ledger) == LedgerKind.LOAD;
             for (String topic : isLoad ? loadTopics(ledger) : producerTopics(ledger)) {
                 if (topics.includes(topic)) {
                     testCases.addAll(isLoad ? forLoad(check, topic) : forProducer(check, topic));

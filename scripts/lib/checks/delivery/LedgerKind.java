@@ -2,19 +2,12 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventReader;
 
 /** The kinds of ledgers that a delivery check reads. Each has its own checks. */
 public enum LedgerKind {
@@ -22,59 +15,25 @@ public enum LedgerKind {
     LOAD,
     WITNESS;
 
-    /** JSON escapes the quotes in a string, so only a header matches. */
-    private static final Pattern HEADER = Pattern.compile("\\{\"(ledger|ranges)\":");
-
-    /** A file that is named twice is listed once. */
+    /** Lists each distinct ledger once, also if the files were joined or copied. */
     public static Map<LedgerKind, List<File>> sort(List<File> files) throws IOException {
-        Map<File, File> distinct = new LinkedHashMap<>();
-        for (File file : files) {
-            distinct.putIfAbsent(file.getCanonicalFile(), file);
-        }
-
         Map<LedgerKind, List<File>> byKind = new EnumMap<>(LedgerKind.class);
-        for (File file : distinct.values()) {
-            byKind.computeIfAbsent(of(file), kind -> new ArrayList<>()).add(file);
+        for (File ledger : JoinedLedgers.separate(files)) {
+            byKind.computeIfAbsent(of(ledger), kind -> new ArrayList<>()).add(ledger);
         }
         return byKind;
     }
 
-    /** Refuses a joined file in which a reader would miss a header, and give its records to the previous ledger. */
-    private static LedgerKind of(File file) throws IOException {
-        Set<LedgerKind> kinds = EnumSet.of(ofHeader(LedgerReader.firstLine(file)));
-        try (InputStream in = LedgerReader.open(file)) {
-            for (LedgerReader.Line line = new LedgerReader.Line(in); line.next(); ) {
-                String text = line.isAcknowledgement() ? "" : line.text().strip();
-                Matcher header = HEADER.matcher(text);
-                while (header.find()) {
-                    if (header.start() > 0) {
-                        throw cannotSeparate(file, "a ledger that starts in the middle of a line");
-                    }
-                    Map<String, Object> fields = EventReader.fieldsOf(text);
-                    if (!fields.isEmpty()) {
-                        kinds.add(ofHeader(fields));
-                    }
-                }
-            }
-        }
-
-        if (kinds.size() > 1) {
-            throw cannotSeparate(file, "ledgers of different commands, or text before its first ledger");
-        }
-        return kinds.iterator().next();
+    /** The reader of a producer's ledger reports a file that isn't a ledger at all. */
+    static LedgerKind of(File ledger) throws IOException {
+        return of(LedgerReader.firstLine(ledger));
     }
 
-    /** The reader of a producer's ledger reports a file that isn't a ledger at all. */
-    private static LedgerKind ofHeader(Map<String, Object> fields) {
-        if (fields.containsKey("ranges")) {
+    static LedgerKind of(Map<String, Object> header) {
+        if (header.containsKey("ranges")) {
             return LOAD;
         }
-        return LedgerReader.isWitnessed(fields) ? WITNESS : PRODUCER;
-    }
-
-    private static Cli.Exit cannotSeparate(File file, String content) {
-        return new Cli.Exit(
-                Cli.USAGE, Cli.printable(file) + " contains " + content + ". Pass each ledger as a file of its own.");
+        return LedgerReader.isWitnessed(header) ? WITNESS : PRODUCER;
     }
 
     /** Returns a filter for each kind that has one of the wanted topics. Throws if no kind has one of them. */

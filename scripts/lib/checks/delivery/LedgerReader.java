@@ -30,11 +30,6 @@ public final class LedgerReader {
     /** Whether it is a witness's, who saw consumers, too. */
     private boolean hasConsumers;
 
-    /** How many producers are of files that were joined before this one. */
-    private int joined;
-    /** Whether the last head is followed by other lines. */
-    private boolean isBegun;
-
     private long damaged;
     /** Lines on what programs have deleted themselves. */
     private final List<Map<String, Object>> deletions = new ArrayList<>();
@@ -132,34 +127,29 @@ public final class LedgerReader {
 
     private void readAll(Line line) throws IOException {
         while (line.next()) {
-            if (line.isAcknowledgement() && joined + line.by() <= producers.size()) {
-                Producer producer = producers.get(joined + line.by() - 1);
+            if (line.isAcknowledgement() && line.by() <= producers.size()) {
+                Producer producer = producers.get(line.by() - 1);
                 line.addTo(producer.ledger);
                 producer.outcomes++;
-                isBegun = true;
             } else {
                 String text = line.text();
                 if (!text.isBlank()) entry(EventReader.fieldsOf(text));
             }
         }
-        if (producers.isEmpty() && !hasConsumers) throw notALedger();
+        if (producers.isEmpty() && !hasConsumers) throw notALedger(name);
     }
 
     private void entry(Map<String, Object> entry) {
         if (isOfConsumers(entry)) {
             hasConsumers |= entry.containsKey("ledger");
-            if (producers.isEmpty() && !hasConsumers) throw notALedger();
+            if (producers.isEmpty() && !hasConsumers) throw notALedger(name);
             return;
         }
         if (entry.containsKey("ledger")) {
-            ProducerLedger ledger = head(entry);
-            if (beginsAnotherFile(ledger)) joined = producers.size();
-            isBegun = false;
-            producers.add(new Producer(ledger));
+            producers.add(new Producer(head(entry)));
             return;
         }
-        if (producers.isEmpty() && !(hasConsumers && entry.containsKey("deleted"))) throw notALedger();
-        isBegun = true;
+        if (producers.isEmpty() && !(hasConsumers && entry.containsKey("deleted"))) throw notALedger(name);
         if (entry.containsKey("transaction")) {
             return; // The transaction check reads these lines itself.
         }
@@ -167,8 +157,8 @@ public final class LedgerReader {
             deletions.add(entry);
             return;
         }
-        int by = joined + numberOrOne(entry, "by");
-        if (by <= joined || by > producers.size()) {
+        int by = numberOrOne(entry, "by");
+        if (by < 1 || by > producers.size()) {
             damaged++;
             return;
         }
@@ -188,16 +178,6 @@ public final class LedgerReader {
         }
     }
 
-    /**
-     * Returns whether a head is the first of a ledger that was appended, as by cat: a producer's file has its heads
-     * before all else, and a witness's bears the name of its run in each.
-     */
-    private boolean beginsAnotherFile(ProducerLedger ledger) {
-        if (producers.isEmpty()) return false;
-        ProducerLedger before = producers.get(producers.size() - 1).ledger;
-        return !ledger.isOfSameRun(before) || (isBegun && (ledger.witnessed == null || before.witnessed == null));
-    }
-
     private ProducerLedger head(Map<String, Object> head) {
         TextFile.requireUtf8(name, "" + head);
         boolean known = head.get("ledger") instanceof Integer form && form >= 1 && form <= 4;
@@ -205,7 +185,7 @@ public final class LedgerReader {
                 || !(head.get("run") instanceof String run)
                 || !(head.get("producer") instanceof String producer)
                 || !(head.get("topic") instanceof String topic)) {
-            throw notALedger();
+            throw notALedger(name);
         }
         ProducerLedger ledger = new ProducerLedger(topic, run, producer, Boolean.TRUE.equals(head.get("idempotent")));
         if (isWitnessed(head)) {
@@ -223,7 +203,7 @@ public final class LedgerReader {
         return ledger;
     }
 
-    private Cli.Exit notALedger() {
+    static Cli.Exit notALedger(String name) {
         String file = Cli.printable(name);
         return new Cli.Exit(
                 2,
@@ -367,6 +347,9 @@ public final class LedgerReader {
         private int to = -1;
         private int at;
 
+        /** The number of bytes that have left the buffer. */
+        private long dropped;
+
         Line(InputStream in) {
             this.in = in;
         }
@@ -382,6 +365,7 @@ public final class LedgerReader {
 
         private boolean readMore() throws IOException {
             byte[] target = from == 0 && filled == bytes.length ? new byte[bytes.length * 2] : bytes;
+            dropped += from;
             filled -= from;
             System.arraycopy(bytes, from, target, 0, filled);
             bytes = target;
@@ -392,8 +376,23 @@ public final class LedgerReader {
             return n > 0;
         }
 
+        /** Returns the offset at which the line starts. After the last line, that is the length of the input. */
+        long position() {
+            return dropped + from;
+        }
+
         String text() {
-            return TextFile.withoutMarks(new String(bytes, from, to - from, StandardCharsets.UTF_8));
+            return text(0, to - from);
+        }
+
+        /** Decodes a range of the line's bytes. */
+        String text(int start, int end) {
+            return TextFile.withoutMarks(new String(bytes, from + start, end - start, UTF_8));
+        }
+
+        /** Returns a string whose indexes are those of the line's bytes. */
+        String characterPerByte() {
+            return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
         }
 
         /** Reads the line, if it is an acknowledgement with its fields in the order in which a producer writes them. */

@@ -19,11 +19,6 @@ public final class LoadLedger {
     private long damaged;
     private long acknowledged;
 
-    /** Returns whether a file begins as a ledger of perf does. */
-    public static boolean isLoadLedger(File file) throws IOException {
-        return LedgerReader.firstLine(file).containsKey("ranges");
-    }
-
     /** Returns the offset after the last acknowledged record of each partition. */
     public static Map<TopicPartition, Long> endOffsets(File file) throws IOException {
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -39,20 +34,15 @@ public final class LoadLedger {
         return ends;
     }
 
-    /** Adds what a file says to the checks of its topics. Ledgers may have been joined in it, as by cat. */
+    /** Adds what a file says to the checks of its topics. */
     public static void read(File file, Map<String, LoadChecker> checkers) throws IOException {
         try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             String head = in.readLine();
             while (head != null && head.isBlank()) head = in.readLine();
             LoadLedger ledger = new LoadLedger(file, head == null ? Map.of() : EventReader.fieldsOf(head), checkers);
             for (String text = in.readLine(); text != null; text = in.readLine()) {
-                if (text.isBlank()) continue;
-                Map<String, Object> line = EventReader.fieldsOf(text);
-                if (line.containsKey("ranges")) {
-                    ledger.finish();
-                    ledger = new LoadLedger(file, line, checkers);
-                } else {
-                    ledger.readLine(line);
+                if (!text.isBlank()) {
+                    ledger.readLine(EventReader.fieldsOf(text));
                 }
             }
             ledger.finish();

@@ -3,11 +3,16 @@ package scripts.lib.checks.reported;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.PipeLimitStream;
 import scripts.lib.core.cli.TextFile;
 
 /** Reads the finished log files that the user named. */
@@ -16,20 +21,35 @@ public final class LogFiles {
 
     private LogFiles() {}
 
+    /**
+     * The evidence of when a finished log was written.
+     *
+     * @param existedAtMs the earliest time at which one of the files is known to have existed
+     * @param firstIndexes the index of the first ID in each file
+     */
+    public record Origin(long existedAtMs, List<Integer> firstIndexes) {}
+
     /** Reads each file once, and marks the input as incomplete if a rotated part of one of the logs wasn't named. */
-    public static void readAll(List<File> logs, ReportedRecords reported) throws IOException {
+    public static Origin readAll(List<File> logs, ReportedRecords reported) throws IOException {
         Set<Path> readFiles = new HashSet<>();
+        List<Integer> firstIndexes = new ArrayList<>();
         for (File log : logs) {
             if (!isRegularFile(log) || readFiles.add(log.toPath().toRealPath())) {
+                firstIndexes.add((int) reported.count());
                 read(log, reported);
             }
         }
 
+        long existedAtMs = System.currentTimeMillis();
         for (File log : logs) {
             if (isRegularFile(log)) {
                 requireRotatedFiles(log, readFiles, reported);
+                FileTime created = Files.readAttributes(log.toPath(), BasicFileAttributes.class)
+                        .creationTime();
+                existedAtMs = Math.min(existedAtMs, Math.min(created.toMillis(), log.lastModified()));
             }
         }
+        return new Origin(existedAtMs, firstIndexes);
     }
 
     private static boolean isRegularFile(File log) {
@@ -51,7 +71,7 @@ public final class LogFiles {
     /** Reads a file, or stdin if the file's name is "-". */
     public static void read(File log, ReportedRecords reported) {
         boolean isStdin = log.getPath().equals(STDIN);
-        try (InputStream in = isStdin ? TextFile.decode(System.in) : TextFile.open(log)) {
+        try (InputStream in = isStdin ? TextFile.decode(new PipeLimitStream(System.in)) : TextFile.open(log)) {
             ProgramOutput.readRecorded(isStdin ? "the input" : log.getPath(), in, reported);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(log) + ": " + TextFile.describeError(e) + ".");

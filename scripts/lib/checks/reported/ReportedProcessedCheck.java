@@ -349,7 +349,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     @Override
-    void onRecord(int partition, long offset, RecordContent content) {
+    void onRecord(int partition, long offset, long timestampMs, RecordContent content) {
         if (!isCommittedBetween(partition, offset, offset + 1)) {
             return;
         }

@@ -53,11 +53,15 @@ abstract class ReportedRecordsCheck extends LogCheck {
     @Override
     public final void record(ConsumerRecord<byte[], Long> record) {
         byte[] value = record.value() == null ? null : pendingValues.remove(record.value());
-        onRecord(record.partition(), record.offset(), new RecordContent(record.key(), value, record.headers()));
+        onRecord(
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                new RecordContent(record.key(), value, record.headers()));
     }
 
     /** Receives every record, and adds it to {@link #matches} if the check covers it. */
-    abstract void onRecord(int partition, long offset, RecordContent content);
+    abstract void onRecord(int partition, long offset, long timestampMs, RecordContent content);
 
     /** Returns an example about a reported ID. Examples are sorted by "offset", so that field holds the line number. */
     static EventFields example(ReportedAnomaly anomaly, ReportedRecord record) {

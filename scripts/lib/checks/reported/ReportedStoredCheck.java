@@ -1,5 +1,6 @@
 package scripts.lib.checks.reported;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -44,6 +45,12 @@ public final class ReportedStoredCheck {
     /** Is null if the caller doesn't need the IDs. */
     private RecordIdListener listener;
 
+    /** Records with an earlier timestamp belong to another run. */
+    private long sinceMs;
+
+    /** Is present if nothing says when the program started. */
+    private Optional<LogFiles.Origin> undatedLog = Optional.empty();
+
     private final Findings<ReportedAnomaly> findings = new Findings<>(
             EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN, ReportedAnomaly.FEWER_STORED));
     private final List<TopicScan> scans = new ArrayList<>();
@@ -66,6 +73,25 @@ public final class ReportedStoredCheck {
         this.recordId = recordId;
         this.startOffsets = startOffsets;
         this.reader = reader;
+    }
+
+    /**
+     * Returns the verdict for a finished log, whose topics may also have the records of earlier runs.
+     *
+     * @param since when the program started, if the user has said so
+     */
+    public static ReportedVerdict runOnLog(
+            CheckContext context,
+            ReportedRecords reported,
+            RecordId recordId,
+            Set<String> topics,
+            LogFiles.Origin log,
+            Optional<Instant> since)
+            throws Exception {
+        ReportedRecordsCheck.Reader reader = check -> TopicReader.readTolerantly(context, check);
+        ReportedStoredCheck stored =
+                new ReportedStoredCheck(reported, recordId, new EndOffsets(Map.of(), Map.of()), reader);
+        return context.conclude(stored.checkLog(topics, log, since));
     }
 
     /** Returns the verdict for topics that can't have been recreated since the start offsets were fetched. */
@@ -107,6 +133,12 @@ public final class ReportedStoredCheck {
         return stored.check(Set.of(topic));
     }
 
+    ReportedVerdict checkLog(Set<String> topics, LogFiles.Origin log, Optional<Instant> since) throws Exception {
+        sinceMs = since.map(Instant::toEpochMilli).orElse(0L);
+        undatedLog = since.isPresent() ? Optional.empty() : Optional.of(log);
+        return check(topics);
+    }
+
     ReportedVerdict check(Set<String> topics) throws Exception {
         incompleteReasons.addAll(reported.partlyReadReasons());
         incompleteReasons.addAll(reported.destroyedLineReasons());
@@ -131,6 +163,11 @@ public final class ReportedStoredCheck {
         } else if (!isEveryTopicUnreadable()) {
             readTailsIfRecordsAreMissing();
             compareCounts();
+            for (TopicScan scan : scans) {
+                undatedLog
+                        .flatMap(log -> scan.earlierRuns.describeDoubt(scan.topic, log))
+                        .ifPresent(doubts::add);
+            }
         }
 
         if (listener != null) {
@@ -276,6 +313,8 @@ public final class ReportedStoredCheck {
         /** The listener gets the IDs after the scan, because their encoding isn't known until then. */
         private final List<ReadRecord> recordsForListener = new ArrayList<>();
 
+        private final EarlierRuns earlierRuns = new EarlierRuns(reported);
+
         TopicScan(String name, TopicMatches matches) {
             super(name, matches);
             topicId = startOffsets.requiredTopicId(name);
@@ -287,8 +326,12 @@ public final class ReportedStoredCheck {
         }
 
         @Override
-        void onRecord(int partition, long offset, RecordContent content) {
-            matches.add(content);
+        void onRecord(int partition, long offset, long timestampMs, RecordContent content) {
+            if (timestampMs >= 0 && timestampMs < sinceMs) {
+                return;
+            }
+
+            matches.add(content).ifPresent(record -> earlierRuns.add(record, timestampMs));
             if (startOffsets.isUnknown(new TopicPartition(topic, partition))) {
                 doubts.add("partition " + partition + " of " + topic + " was unavailable when the program started, so"
                         + " older records may hide a loss");
@@ -352,8 +395,8 @@ public final class ReportedStoredCheck {
         }
 
         @Override
-        void onRecord(int partition, long offset, RecordContent content) {
-            previous.onRecord(partition, offset, content);
+        void onRecord(int partition, long offset, long timestampMs, RecordContent content) {
+            previous.onRecord(partition, offset, timestampMs, content);
         }
 
         @Override

@@ -21,11 +21,12 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Failures;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.os.OwnFiles;
 
 /** Writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */
 public class JUnitReport {
-    private static final String XML_PREFIX = "<?xml";
+    private static final String BEGINNING = "<?xml version=\"1.0\" encoding=\"UTF-8\"?><testsuite name=\"kraft-lab ";
 
     /** The name of the test case that every check has. It passes unless the check is incomplete. */
     public static final String COMPLETENESS_TEST = "the check is conclusive";
@@ -64,15 +65,19 @@ public class JUnitReport {
     private final Map<TestCase, Duration> durations = new HashMap<>();
     private Callable<List<TestCase>> expectedTestCases = List::of;
     private String output = "";
+    private boolean isPrepared;
     private boolean hasWriteFailed;
 
     public Optional<Path> file() {
         return Optional.ofNullable(file);
     }
 
-    /** Creates the file's directory. Exits if the file isn't writable, or contains something other than XML. */
+    /**
+     * Creates the file's directory, and gives an earlier report another name, so that a CI server can't show it as
+     * the result of a run that is killed. Exits if the file isn't writable, or isn't a report of kraft-lab.
+     */
     public void requireUsable() throws IOException {
-        if (file == null) {
+        if (file == null || isPrepared) {
             return;
         }
 
@@ -90,7 +95,14 @@ public class JUnitReport {
         Cli.require(
                 Files.isWritable(Files.exists(file) ? file : directory),
                 "You don't have permission to write " + file + ". Choose another file with --junit.");
-        OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "a JUnit XML report", XML_PREFIX);
+        OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "a JUnit report of kraft-lab", BEGINNING);
+
+        EarlierResult.keep(file).ifPresent(earlier -> warn(Cli.printable(earlier.describe())));
+        if (Files.isRegularFile(file)) {
+            // The target of a link was only copied.
+            Files.writeString(file, "");
+        }
+        isPrepared = true;
     }
 
     /**

@@ -54,6 +54,9 @@ public final class TextFile {
 
     /** Like {@link #open}, for a caller that never keeps a whole line. */
     public static InputStream openWithoutLimit(File file) throws IOException {
+        if (file instanceof FilePart part) {
+            return part.open();
+        }
         return toUtf8(file.isFile() ? new FileInputStream(file) : pipeFor(file).open());
     }
 
@@ -181,7 +184,7 @@ public final class TextFile {
 
         ReplayablePipe(File pipe) throws IOException {
             // This also rejects directories and missing files.
-            source = new FileInputStream(pipe);
+            source = new PipeLimitStream(new FileInputStream(pipe));
 
             // Only the current user can read a file that createTempFile creates.
             Path copyPath = Files.createTempFile("kraft-lab-pipe", null);

@@ -1,5 +1,7 @@
 package scripts.lib.core.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.file.*;
@@ -14,16 +16,13 @@ public final class LabCluster {
     private static final String HOME = CHOSEN_HOME.orElse(System.getProperty("user.home") + "/.kraft-lab");
     public static final Path CLIENT_FILE = Path.of(HOME, "cluster", "client.properties");
 
+    private static final String HOME_PATH =
+            Path.of(HOME).toAbsolutePath().normalize().toString();
     private static final String ID_PREFIX = "kraft";
 
     /** The ID of a local cluster starts with this text, which tells in which home 'cluster up' has created it. */
     public static final String HOME_MARK = ID_PREFIX
-            + HexFormat.of()
-                    .toHexDigits(Path.of(HOME)
-                            .toAbsolutePath()
-                            .normalize()
-                            .toString()
-                            .hashCode());
+            + UUID.nameUUIDFromBytes(HOME_PATH.getBytes(UTF_8)).toString().substring(0, 8);
 
     /**
      * Returns true if the addresses lead to the cluster in the user's home. Without one, the default ports count.

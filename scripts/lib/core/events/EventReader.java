@@ -19,6 +19,9 @@ import scripts.lib.core.util.JsonText;
 public final class EventReader {
     private static final int LONGEST_LINE = 16 << 20;
 
+    /** A stream of events may be endless, so only other text has a limit. */
+    private static final int MAX_LINES_WITHOUT_EVENT = 100_000;
+
     /** A line that is not an event, and what is wrong with it. */
     public record Damage(long line, String fault) {}
 
@@ -28,6 +31,7 @@ public final class EventReader {
     private int kept;
     private long position;
     private long lines;
+    private long lastEventLine;
 
     public EventReader(Consumer<Event> events, Consumer<Damage> damaged) {
         this.events = events;
@@ -52,7 +56,7 @@ public final class EventReader {
     }
 
     /** Splits into lines what was read. A line that is too long is cut, and then no JSON any more. */
-    private void append(byte[] chunk, int count) {
+    private void append(byte[] chunk, int count) throws IOException {
         int end = kept + count;
         if (end > buffer.length) buffer = Arrays.copyOf(buffer, Math.max(2 * buffer.length, end));
         System.arraycopy(chunk, 0, buffer, kept, count);
@@ -63,6 +67,10 @@ public final class EventReader {
                 start = i + 1;
             }
         }
+        if (lines - lastEventLine > MAX_LINES_WITHOUT_EVENT) {
+            throw new IOException("more than 100,000 lines in a row aren't events");
+        }
+
         kept = Math.min(end - start, LONGEST_LINE);
         System.arraycopy(buffer, start, buffer, 0, kept);
     }
@@ -76,6 +84,7 @@ public final class EventReader {
             Map<String, Object> fields = JSON.std.mapFrom(json);
             if (json.nextToken() != null) throw new IOException("The line continues after the JSON object.");
             events.accept(new Event(fields));
+            lastEventLine = lines;
         } catch (IllegalArgumentException e) {
             damaged.accept(new Damage(lines, e.getMessage()));
         } catch (IOException | RuntimeException e) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.util.TextDecoder;
 import scripts.lib.experiments.workload.ProgramCommand;
 
 /** An entry in the file that {@code --programs} specifies. */
@@ -64,7 +65,9 @@ record ListedProgram(String name, String command) {
 
     private static List<String> readLines(File file) {
         try (InputStream in = TextFile.open(file)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            return new String(TextDecoder.readSmall(in), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.USAGE, "Cannot read " + Cli.printable(file) + ": " + TextFile.describeError(e) + ".");

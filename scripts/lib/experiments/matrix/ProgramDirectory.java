@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.EarlierResult;
 
 /**
  * The output directory of {@code failover-matrix --programs}. It contains one line per run in {@code programs.jsonl},
@@ -53,7 +54,7 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
                 .toList();
     }
 
-    /** Creates or truncates the file that receives the program's output during a run. */
+    /** Creates the file that receives the program's output during a run, and keeps that of an earlier attempt. */
     Path createLog(ProgramResult.Plan plan) throws IOException {
         String safeName = plan.program().name().replaceAll("[^\\w.]+", "-").replaceAll("^-|-$", "");
         String shortName = safeName.substring(0, Math.min(MAX_PROGRAM_NAME_LENGTH, safeName.length()));
@@ -63,12 +64,15 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
         String fileName = String.format(
                 Locale.ROOT, "program-%s-%d-%s-%04x.log", plan.fault(), plan.runNumber(), shortName, hash);
 
-        return Files.writeString(path.resolve(fileName), "");
+        Path log = path.resolve(fileName);
+        EarlierResult.keep(log);
+        return Files.writeString(log, "");
     }
 
-    /** Returns the path of the witness ledger for a log file, and deletes any earlier ledger at that path. */
+    /** Returns the path of the witness ledger for a log file, and keeps that of an earlier attempt. */
     static Path prepareLedger(Path log) throws IOException {
         Path ledger = log.resolveSibling(log.getFileName().toString().replaceFirst("\\.log$", "-ledger.jsonl"));
+        EarlierResult.keep(ledger);
         Files.deleteIfExists(ledger);
         return ledger;
     }

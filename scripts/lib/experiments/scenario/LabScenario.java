@@ -22,6 +22,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.util.TextDecoder;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NodeSyntax;
@@ -203,7 +204,7 @@ public final class LabScenario {
             throw new NoSuchFileException(file, null, "No such file or directory");
         }
         try (InputStream in = TextFile.open(new File(file))) {
-            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8))
+            return TextFile.requireUtf8(file, new String(TextDecoder.readSmall(in), StandardCharsets.UTF_8))
                     .lines()
                     .toList();
         }

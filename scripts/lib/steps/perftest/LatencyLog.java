@@ -20,7 +20,7 @@ final class LatencyLog {
 
     Optional<EarlierResult> open(Path file, long startMs) {
         this.file = file;
-        return ResultFiles.write("--hdr-log", file, ResultFiles.Existing.KEEP, stream -> {
+        return ResultFiles.write("--hdr-log", file, Optional.empty(), stream -> {
             out = new PrintStream(stream, false, UTF_8);
             writer = new HistogramLogWriter(out);
             writer.outputComment(TITLE + ": values in microseconds, Interval_Max in milliseconds]");

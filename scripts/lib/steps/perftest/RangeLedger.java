@@ -88,7 +88,7 @@ public final class RangeLedger {
 
     /** Writes the header, unless the file is a pipe, and returns the ledger that had this name before. */
     Optional<EarlierResult> start() {
-        return isRewritable() ? write(ResultFiles.Existing.KEEP, Optional.empty()) : Optional.empty();
+        return isRewritable() ? write(Optional.empty()) : Optional.empty();
     }
 
     private boolean isRewritable() {
@@ -99,7 +99,7 @@ public final class RangeLedger {
     public void checkpoint() {
         collect();
         if (isRewritable() && acknowledged.size() <= MAX_CHECKPOINT_RANGES) {
-            write(ResultFiles.Existing.REPLACE, Optional.empty());
+            write(Optional.empty());
         }
     }
 
@@ -109,13 +109,13 @@ public final class RangeLedger {
                 Output.ordered("end", true, "acknowledged", count(acknowledged) + count(twice), "twice", count(twice));
         line.putAll(Output.ordered("failed", end.failed, "unresolved", end.unresolved, "untilMs", end.untilMs));
         line.put("ts", Output.timestamp(Instant.now()));
-        write(ResultFiles.Existing.REPLACE, Optional.of(line));
+        write(Optional.of(line));
     }
 
-    private Optional<EarlierResult> write(ResultFiles.Existing existing, Optional<Map<String, Object>> lastLine) {
+    private Optional<EarlierResult> write(Optional<Map<String, Object>> lastLine) {
         List<Range> all = new ArrayList<>(acknowledged);
         all.addAll(twice);
-        return ResultFiles.write("--ledger", file, existing, stream -> {
+        return ResultFiles.write("--ledger", file, Optional.of("\"run\":\"" + header.get("run") + "\""), stream -> {
             // The stream is closed separately, because a writer leaves it open if it can't flush.
             try (stream;
                     Writer out = new BufferedWriter(new OutputStreamWriter(stream, UTF_8))) {

@@ -28,14 +28,13 @@ public final class ResultFiles {
         void writeTo(OutputStream stream) throws IOException;
     }
 
-    /** A run keeps the file that it finds at its start, and then replaces only its own. */
-    enum Existing {
-        KEEP,
-        REPLACE
-    }
-
-    /** Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place. */
-    static Optional<EarlierResult> write(String option, Path file, Existing existing, FileContent content) {
+    /**
+     * Renames a draft, so that a full disk leaves the old file intact. Pipes, devices and links must stay in place.
+     *
+     * @param mark a file with this text near its start is this run's and is replaced, and any other is kept under
+     * another name
+     */
+    static Optional<EarlierResult> write(String option, Path file, Optional<String> mark, FileContent content) {
         Path draft = Path.of(file + ".new-" + UUID.randomUUID());
         try {
             boolean staysInPlace = Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS);
@@ -44,7 +43,8 @@ public final class ResultFiles {
                 content.writeTo(Files.newOutputStream(draft));
             }
 
-            Optional<EarlierResult> earlier = existing == Existing.KEEP ? EarlierResult.keep(file) : Optional.empty();
+            boolean isOwn = mark.isPresent() && headOf(file).contains(mark.get());
+            Optional<EarlierResult> earlier = isOwn ? Optional.empty() : EarlierResult.keep(file);
             if (staysInPlace) {
                 content.writeTo(Files.newOutputStream(file));
             } else {
@@ -81,12 +81,14 @@ public final class ResultFiles {
         Usage.refuse(Files.isDirectory(file), file + " is a directory." + advice);
         Usage.refuse(!hasParent, "The parent directory of " + file + " doesn't exist." + advice);
 
-        if (Files.isRegularFile(file) && Files.size(file) > 0) {
-            try (InputStream in = Files.newInputStream(file)) {
-                String head = new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
-                boolean isOurs = head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
-                Usage.refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
-            }
+        String head = headOf(file);
+        boolean isOurs = head.isEmpty() || head.lines().limit(2).anyMatch(line -> line.startsWith(beginning));
+        Usage.refuse(!isOurs, file + " wasn't written by " + option + ", so it won't be overwritten." + advice);
+    }
+
+    private static String headOf(Path file) throws IOException {
+        try (InputStream in = Files.isRegularFile(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+            return new String(in.readNBytes(FILE_HEAD_BYTES), UTF_8);
         }
     }
 }

@@ -52,6 +52,7 @@ class OutDirectoryTest {
     void deletesARunWithoutFollowingItsLinks() throws Exception {
         Path run = run("out");
         Path results = Files.writeString(run.resolve("results.xml"), "<?xml");
+        Files.writeString(run.resolve("results.xml.before-1"), "<?xml");
         Path outside =
                 Files.writeString(Files.createDirectory(temp.resolve("data")).resolve("mine"), "keep");
         Files.createSymbolicLink(run.resolve("state-1/link"), outside.getParent());
@@ -59,7 +60,7 @@ class OutDirectoryTest {
 
         new OutDirectory(run, true, Set.of(results)).prepare();
 
-        assertEquals(List.of("results.xml"), names(run));
+        assertEquals(List.of("results.xml", "results.xml.before-1"), names(run));
         assertEquals("keep", Files.readString(outside));
     }
 

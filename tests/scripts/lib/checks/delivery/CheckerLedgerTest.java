@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.File;
 import java.util.*;
+import java.util.ArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import scripts.CheckDelivery;
@@ -232,8 +233,11 @@ class CheckerLedgerTest extends CheckerFixture {
             "{'end':true,'by':1,'sent':2}",
             ""
         };
-        List<ProducerLedger> read = LedgerReader.read(
-                ledger(Stream.concat(Stream.of(one), Stream.of(other)).toArray(String[]::new)));
+        File joined = ledger(Stream.concat(Stream.of(one), Stream.of(other)).toArray(String[]::new));
+        List<ProducerLedger> read = new ArrayList<>();
+        for (File part : JoinedLedgers.separate(List.of(joined))) {
+            read.addAll(LedgerReader.read(part));
+        }
         assertEquals(2, read.size());
         for (int i = 0; i < 2; i++) {
             assertNull(read.get(i).truncated);

@@ -1,19 +1,25 @@
 package scripts.lib.checks.delivery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.File;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
 
 /** Tests that each of several ledgers reaches its own checks. */
 class LedgerKindTest {
@@ -54,21 +60,62 @@ class LedgerKindTest {
         assertThrows(Cli.Exit.class, () -> LedgerKind.divide(new TopicFilter(Set.of("typo")), ledgers));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {PRODUCER + ACK + WITNESS, LOAD + PRODUCER, PRODUCER + "{\"seq\":2,\"parti" + PRODUCER})
-    void refusesAJoinedFileThatWouldBeMisread(String content) throws Exception {
-        List<File> files = List.of(file(content));
+    private static List<String> separate(File... files) throws Exception {
+        List<String> texts = new ArrayList<>();
+        for (File ledger : JoinedLedgers.separate(List.of(files))) {
+            try (InputStream in = LedgerReader.open(ledger)) {
+                texts.add(TextFile.withoutMarks(new String(in.readAllBytes(), UTF_8)));
+            }
+        }
+        return texts;
+    }
 
-        assertEquals(Cli.USAGE, assertThrows(Cli.Exit.class, () -> LedgerKind.sort(files)).code);
+    static Stream<String> firstLedgers() {
+        return Stream.of(
+                PRODUCER,
+                PRODUCER + ACK + END,
+                PRODUCER + ACK + END.strip(),
+                PRODUCER + "{\"seq\":2,\"error\":\"caf\u00e9",
+                PRODUCER.strip(),
+                PRODUCER.replace("\"p\"", "\"p-1\"") + PRODUCER.replace("\"p\"", "\"p-2\"") + ACK,
+                PRODUCER + PRODUCER.replace("\"p\"", "\"r\"") + ACK.replace("}", ",\"by\":2}"),
+                WITNESS + ACK + WITNESS.replace("invoices", "audit") + "{\"ledger\":4,\"ru",
+                LOAD);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {PRODUCER, PRODUCER + ACK + END + "\ufeff"})
-    void aSecondRunKeepsItsOwnAcknowledgements(String first) throws Exception {
-        File joined = file(first + PRODUCER.replace("\"a\"", "\"b\"") + ACK + END);
+    @MethodSource("firstLedgers")
+    void aJoinedFileGivesTheLedgersThatWereJoined(String first) throws Exception {
+        List<String> others = List.of(
+                PRODUCER.replace("\"a\"", "\"b\"") + ACK + END,
+                PRODUCER.replace("\"p\"", "\"q\"") + ACK + END,
+                WITNESS.replace("\"w\"", "\"x\"") + ACK,
+                LOAD.replace("\"l\"", "\"m\""));
 
-        assertEquals(
-                Set.of(LedgerKind.PRODUCER), LedgerKind.sort(List.of(joined)).keySet());
-        assertEquals(null, LedgerReader.read(joined).get(1).truncated);
+        for (String second : others) {
+            assertEquals(List.of(first, second), separate(file(first + second)));
+            assertEquals(List.of(first, second), separate(file(first + "\ufeff" + second)));
+            assertEquals(List.of(second, first), separate(file(second + first)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PRODUCER, WITNESS, LOAD})
+    void aRepeatedLedgerCountsOnceAsItsLongestCopy(String header) throws Exception {
+        String whole = header + ACK + END;
+        String truncated = whole.substring(0, whole.length() - END.length() - 5);
+
+        assertEquals(List.of(whole), separate(file(whole + whole)));
+        assertEquals(List.of(whole), separate(file(whole), file(whole.replace("\n", "\r\n"))));
+        assertEquals(List.of(whole), separate(file(truncated), file(whole), file(header)));
+        assertEquals(List.of(whole), separate(file(truncated + whole)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Started.\n" + PRODUCER, LOAD + ACK + LOAD + END, ""})
+    void refusesOtherTextAndConflictingCopies(String content) throws Exception {
+        File file = file(content);
+
+        assertEquals(Cli.USAGE, assertThrows(Cli.Exit.class, () -> separate(file)).code);
     }
 }

@@ -98,7 +98,7 @@ class LedgerLinesTest extends LedgerFixture {
 
     @Test
     void numbersTheClientsOfAnAppendedWitnessLedgerFromOne() throws Exception {
-        load(
+        File joined = ledger(
                 client(1, "t", "all"),
                 batch(1, 1, "'offset':0", "a"),
                 client(2, "t", "all"),
@@ -108,6 +108,9 @@ class LedgerLinesTest extends LedgerFixture {
                 client(1, "t", "all").replace("'r'", "'later'"),
                 batch(1, 1, "'offset':2", "c"),
                 end(1, 1));
+        for (File part : JoinedLedgers.separate(List.of(joined))) {
+            LedgerReader.read(part).forEach(checker::add);
+        }
 
         readKeys(checker, 0, "a", "b", "c");
 

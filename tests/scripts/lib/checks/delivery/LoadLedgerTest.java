@@ -39,7 +39,10 @@ class LoadLedgerTest {
 
     private Map<String, LoadChecker> read() throws Exception {
         Map<String, LoadChecker> topics = new LinkedHashMap<>();
-        LoadLedger.read(folder.resolve("load.jsonl").toFile(), topics);
+        for (File part :
+                JoinedLedgers.separate(List.of(folder.resolve("load.jsonl").toFile()))) {
+            LoadLedger.read(part, topics);
+        }
         return topics;
     }
 
@@ -62,7 +65,7 @@ class LoadLedgerTest {
     void anEmptyLineMayComeFirst() throws Exception {
         File ledger = head("");
         Files.writeString(ledger.toPath(), "\r\n\n" + Files.readString(ledger.toPath()));
-        assertTrue(LoadLedger.isLoadLedger(ledger));
+        assertEquals(LedgerKind.LOAD, LedgerKind.of(ledger));
         Map<String, LoadChecker> topics = new HashMap<>();
         LoadLedger.read(ledger, topics);
         assertEquals(Set.of("t"), topics.keySet());
@@ -125,6 +128,21 @@ class LoadLedgerTest {
         assertEquals(
                 List.of(0L, 29L),
                 List.of(topics.get("t").startOf(2), topics.get("t").highestOf(2)));
+    }
+
+    @Test
+    void twoSimultaneousRunsBothKeepTheirLedgers() throws Exception {
+        RangeLedger first = perf(false);
+        RangeLedger second = new RangeLedger(folder.resolve("load.jsonl"), 2, "t", "id", new Properties());
+        first.checkpoint();
+        first.checkpoint();
+        second.part().acknowledged(0, 7);
+        second.finish(new RangeLedger.End(0, 0, 1000));
+
+        first.finish(new RangeLedger.End(0, 0, 1000));
+
+        assertTrue(Files.readString(folder.resolve("load.jsonl.before-2")).contains("\"first\":7"));
+        assertTrue(text().contains("\"acknowledged\":0"), text());
     }
 
     /** As by cat, of which the second may lack its end. */

@@ -31,6 +31,9 @@ final class BinaryTopic implements TopicSource {
     /** A null entry is an offset whose record was removed by compaction. */
     final List<RecordContent> records = new ArrayList<>();
 
+    /** The records' timestamps by offset. The default is 0. */
+    final Map<Integer, Long> timestampsMs = new HashMap<>();
+
     long logStart;
     long lastStable = Long.MAX_VALUE;
     String cleanupPolicy = "delete";
@@ -98,7 +101,7 @@ final class BinaryTopic implements TopicSource {
                     NAME,
                     0,
                     offset,
-                    0,
+                    timestampsMs.getOrDefault((int) offset, 0L),
                     TimestampType.CREATE_TIME,
                     0,
                     0,

@@ -34,6 +34,28 @@ class JUnitReportTest {
         junit.file = directory.resolve("verdict.xml");
     }
 
+    @Test
+    void keepsAnEarlierReportUnderAnotherNameBeforeTheRunStarts() throws Exception {
+        junit.run("check", () -> List.of(new StubVerdict(Map.of())));
+        String passed = Files.readString(junit.file);
+        JUnitReport next = new JUnitReport();
+        next.file = junit.file;
+
+        next.requireUsable();
+
+        assertTrue(Files.notExists(junit.file));
+        assertEquals(passed, Files.readString(directory.resolve("verdict.xml.before-1")));
+    }
+
+    @Test
+    void refusesAnotherProgramsXml() throws Exception {
+        String pom = "<?xml version=\"1.0\" encoding=\"UTF-8\"?><project/>";
+        Files.writeString(junit.file, pom);
+
+        assertEquals(Cli.USAGE, assertThrows(Cli.Exit.class, junit::requireUsable).code);
+        assertEquals(pom, Files.readString(junit.file));
+    }
+
     private enum Kind implements Findings.Kind {
         LOST,
         REPEATED;

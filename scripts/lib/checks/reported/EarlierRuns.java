@@ -1,0 +1,108 @@
+package scripts.lib.checks.reported;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
+import scripts.lib.checks.verdict.Quantity;
+
+/**
+ * Notices that a topic's records may come from an earlier run of the program, which used the same IDs.
+ *
+ * <p>Nothing says when the program of a finished log started, so the evidence is the records' timestamps. A retry also
+ * stores an ID twice, but it repeats only a few records, and the run then continues with new ones.
+ */
+final class EarlierRuns {
+    /** Neither a retry nor the difference between two clocks is expected to be longer than this. */
+    private static final long LONG_PAUSE_MS = Duration.ofHours(1).toMillis();
+
+    private final ReportedRecords reported;
+
+    // Both arrays are indexed by ReportedRecord.index.
+    private final long[] oldestMs;
+    private final long[] newestMs;
+
+    EarlierRuns(ReportedRecords reported) {
+        this.reported = reported;
+        oldestMs = new long[(int) reported.count()];
+        newestMs = new long[oldestMs.length];
+        Arrays.fill(oldestMs, Long.MAX_VALUE);
+    }
+
+    void add(ReportedRecord record, long timestampMs) {
+        if (timestampMs > 0) {
+            oldestMs[record.index] = Math.min(oldestMs[record.index], timestampMs);
+            newestMs[record.index] = Math.max(newestMs[record.index], timestampMs);
+        }
+    }
+
+    /** Returns a reason if some reported IDs are stored only in records that seem to be older than the run. */
+    Optional<String> describeDoubt(String topic, LogFiles.Origin log) {
+        List<ReportedRecord> found = reported.all().stream()
+                .filter(record -> newestMs[record.index] > 0)
+                .toList();
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+
+        long startMs = estimateStartMs(found, log);
+        List<ReportedRecord> older =
+                found.stream().filter(record -> proofMs(record) < startMs).toList();
+        if (older.isEmpty()) {
+            return Optional.empty();
+        }
+
+        ReportedRecord example = older.get(0);
+        return Optional.of("an earlier run may have written the records of "
+                + Quantity.plain(older.size(), "reported ID") + " in " + topic + ", such as "
+                + ReportedRecords.abbreviate(example.id) + " with the timestamp "
+                + Instant.ofEpochMilli(proofMs(example)) + " (pass the time at which the program started to --since)");
+    }
+
+    /** Returns the timestamp of the oldest record that the ID's reports need. */
+    private long proofMs(ReportedRecord record) {
+        return record.timesReported == 1 ? newestMs[record.index] : oldestMs[record.index];
+    }
+
+    /** Returns the latest time before which there is a reason to think that the program wasn't running. */
+    private long estimateStartMs(List<ReportedRecord> found, LogFiles.Origin log) {
+        long lastMs =
+                found.stream().mapToLong(record -> newestMs[record.index]).max().orElseThrow();
+        if (lastMs < log.existedAtMs() - LONG_PAUSE_MS) {
+            return log.existedAtMs();
+        }
+
+        // Rotated files are often passed newest first, so each file's first ID may be the run's first.
+        long firstMs = log.firstIndexes().stream()
+                .flatMap(first ->
+                        found.stream().filter(record -> record.index >= first).limit(1))
+                .mapToLong(this::proofMs)
+                .min()
+                .orElseThrow();
+        long repeatMs = found.stream()
+                .filter(record -> oldestMs[record.index] < proofMs(record))
+                .mapToLong(this::proofMs)
+                .min()
+                .orElse(Long.MAX_VALUE);
+
+        boolean startsWithRepeat = repeatMs <= firstMs;
+        return startsWithRepeat || isMostlyRepeatedFrom(repeatMs, found) ? repeatMs : firstMs - LONG_PAUSE_MS;
+    }
+
+    /** Returns true if the records from this time on are more like a second run than like retries. */
+    private boolean isMostlyRepeatedFrom(long repeatMs, List<ReportedRecord> found) {
+        Predicate<ReportedRecord> isLater = record -> proofMs(record) >= repeatMs;
+        long later = found.stream().filter(isLater).count();
+        long repeated = found.stream()
+                .filter(isLater.and(record -> oldestMs[record.index] < repeatMs))
+                .count();
+
+        boolean followsPause = found.stream()
+                .mapToLong(record -> isLater.test(record) ? oldestMs[record.index] : newestMs[record.index])
+                .noneMatch(timeMs -> timeMs < repeatMs && timeMs >= repeatMs - LONG_PAUSE_MS);
+        return 2 * repeated >= found.size() || (2 * repeated > later && followsPause);
+    }
+}

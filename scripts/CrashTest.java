@@ -64,7 +64,8 @@ import scripts.lib.options.checks.JUnitOption;
             "",
             "@FILE reads further options from a file, in which # starts a comment. The command line"
                     + " overrides that file, and {env.NAME} stands for an environment variable. The exit code is 0"
-                    + " for PASS, 13 for FAIL and 14 for INCOMPLETE."
+                    + " for PASS, 13 for FAIL, 14 for INCOMPLETE, and 12 if the application uses a remote server"
+                    + " that you haven't named."
         })
 public class CrashTest implements Callable<Integer> {
     @Mixin

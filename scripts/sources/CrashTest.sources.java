@@ -38,6 +38,7 @@
 //SOURCES ../crashtest/app/live/Deliveries.java
 //SOURCES ../crashtest/app/live/Destinations.java
 //SOURCES ../crashtest/app/live/EvictionDetector.java
+//SOURCES ../crashtest/app/live/FirstRecords.java
 //SOURCES ../crashtest/app/live/InstanceTraffic.java
 //SOURCES ../crashtest/app/live/IntermediateTopics.java
 //SOURCES ../crashtest/app/live/KafkaAddresses.java
@@ -47,9 +48,12 @@
 //SOURCES ../crashtest/app/live/LiveInstances.java
 //SOURCES ../crashtest/app/live/LiveTopics.java
 //SOURCES ../crashtest/app/live/LogExcerpts.java
+//SOURCES ../crashtest/app/live/MentionedServers.java
 //SOURCES ../crashtest/app/live/OutputTopics.java
+//SOURCES ../crashtest/app/live/OwnNetworks.java
 //SOURCES ../crashtest/app/live/Placeholders.java
 //SOURCES ../crashtest/app/live/RegistrySetup.java
+//SOURCES ../crashtest/app/live/ServerPolicy.java
 //SOURCES ../crashtest/app/live/ServiceSetup.java
 //SOURCES ../crashtest/app/live/SettingNames.java
 //SOURCES ../crashtest/app/live/SinkCommand.java

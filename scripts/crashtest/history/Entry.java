@@ -302,7 +302,10 @@ public interface Entry {
     @Op("starts-at-latest")
     record StartsAtLatest() implements Entry {}
 
-    /** @param visible false if the system doesn't show the connections of a process */
+    /**
+     * @param visible false if the system doesn't show the connections of a process
+     * @param foreignCluster the broker or other server for which the run was refused
+     */
     @Op("connections")
     record Connections(boolean visible, List<String> others, Optional<String> foreignCluster) implements Entry {}
 

@@ -64,8 +64,9 @@ final class ServiceOptions {
     @Option(
             names = "--allow-address",
             paramLabel = "HOST:PORT",
-            description = "Let the application connect to this address, although it looks like another Kafka cluster."
-                    + " Otherwise, the application is killed. You can repeat this option.")
+            description =
+                    "Let the application use this server, although it is on another machine or looks like another Kafka"
+                            + " cluster. Otherwise, the run is refused. You can repeat this option.")
     List<String> allowedAddresses = new ArrayList<>();
 
     /** Throws {@link Cli.Exit} if an option is invalid, or if a server that should already run doesn't. */

@@ -7,6 +7,7 @@ import scripts.crashtest.checks.Finding;
 import scripts.crashtest.checks.Judgement;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
@@ -55,7 +56,10 @@ public final class CrashVerdict extends RunVerdict {
 
     @Override
     public int exitCode() {
-        return result().exitCode;
+        boolean isRefused = judgement().stream()
+                .flatMap(judged -> judged.all(Finding.Field.class).stream())
+                .anyMatch(field -> field.name().equals("foreignCluster"));
+        return isRefused && !hasFailed() ? Cli.REFUSED : result().exitCode;
     }
 
     /** The run's cluster is deleted unless the user keeps it. */

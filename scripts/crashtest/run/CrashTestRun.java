@@ -144,6 +144,7 @@ public final class CrashTestRun extends RecordedRun {
             common.say("%s", warning);
             history.accept(new Entry.Note(warning));
         });
+        setup.warnIfUnguarded().ifPresent(warning -> common.say("%s", warning));
         options.input.remarks.forEach(remark -> history.accept(new Entry.Note(remark)));
     }
 

@@ -83,9 +83,9 @@ public final class CrashTrials extends Trials {
 
     @Override
     protected TrialResult read(Event verdict, int exitCode, Duration took) {
-        // Every further schedule would let the application reach that cluster again.
+        // Every further schedule would let the application reach that server again.
         if (verdict.has("foreignCluster")) {
-            throw new Cli.Exit(Cli.INCOMPLETE, String.valueOf(verdict.value("sentence")));
+            throw new Cli.Exit(Cli.REFUSED, String.valueOf(verdict.value("sentence")));
         }
         return toResult(verdict, exitCode, took);
     }

@@ -62,7 +62,7 @@ class CrashTestSafetyTest {
             CrashTestOutcome run = CrashTestOutcome.run(
                             directory.resolve("run"),
                             arguments("crash app", List.of("--output", "out"), "connects-to-" + address))
-                    .exits(Cli.INCOMPLETE);
+                    .exits(Cli.REFUSED);
 
             assertTrue(run.lastLine().contains("connected to " + address + ", which looks like another"), run.text());
             assertFalse(TestCluster.isRunning("connects-to-" + address));

@@ -25,6 +25,7 @@ import scripts.crashtest.calls.Hook;
 import scripts.crashtest.history.Entry;
 import scripts.crashtest.history.InputTable;
 import scripts.crashtest.history.OutputRoles;
+import scripts.crashtest.input.InputChannel;
 import scripts.crashtest.input.InputPlan;
 import scripts.crashtest.input.TopicChannel;
 import scripts.lib.core.cli.Cli;
@@ -79,6 +80,7 @@ public final class AppProbe {
         } catch (AppSupervisor.StartFailure e) {
             problem = Optional.of(fed > 0 ? "The application exited after it had got records." : e.getMessage());
         } catch (Cli.Exit e) {
+            session.guard.requireNoRefusal();
             problem = Optional.of(e.getMessage());
         }
         return describe(problem);
@@ -118,6 +120,7 @@ public final class AppProbe {
                     return;
                 }
                 if (app.state().clock.since(startNanos).compareTo(timeout) > 0) {
+                    session.guard.inspect();
                     throw new Cli.Exit(
                             Cli.INCOMPLETE,
                             ("The application read no topic within " + timeout.toSeconds()
@@ -192,7 +195,8 @@ public final class AppProbe {
         try {
             channel.prepare(session.services.registry.codec);
             int count = Math.min(RECORDS_PER_TOPIC, plan.records().limit());
-            IntStream.range(0, count).forEach(index -> channel.send(index, System.currentTimeMillis()));
+            InputChannel guarded = session.firstRecords.guard(channel);
+            IntStream.range(0, count).forEach(index -> guarded.send(index, System.currentTimeMillis()));
             fed += count;
             waits.within(
                     app.state().plan.limits().timeout(),

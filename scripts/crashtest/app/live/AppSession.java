@@ -57,8 +57,9 @@ public final class AppSession {
     final LogExcerpts excerpts = new LogExcerpts(
             () -> instances.all().stream().map(instance -> instance.log).toList());
     final BackgroundTasks tasks = new BackgroundTasks();
+    final ConnectionGuard guard;
+    final FirstRecords firstRecords;
 
-    private final ConnectionGuard guard;
     private final AppOffsets offsets;
     private final KafkaFuture<?> groupCoordinators;
     private final AppInstance.Context context;
@@ -95,7 +96,9 @@ public final class AppSession {
                 new OutputRecorder.Rules(
                         services.registry.codec, setup.header(), setup.ignoredFields(), setup.secrets()),
                 history);
-        guard = new ConnectionGuard(setup, connection.addresses());
+        ServerPolicy policy = new ServerPolicy(setup, connection.addresses(), OwnNetworks::contain);
+        guard = new ConnectionGuard(setup, policy, instances.all(), services.companions);
+        firstRecords = new FirstRecords(guard, policy, output::size);
         offsets = new AppOffsets(admin, traffic, setup.plan().topicNames());
 
         InputTable inputs = new InputTable();
@@ -104,7 +107,10 @@ public final class AppSession {
                 .http()
                 .map(http -> new HttpChannel(setup.plan(), inputs, history, instances::readyNumbers, setup.secrets()));
         InputFeeder feeder = new InputFeeder(
-                setup.run().records(), inputs, requests.isPresent() ? requests.get() : inputTopics, RunClock.SYSTEM);
+                setup.run().records(),
+                inputs,
+                firstRecords.guard(requests.isPresent() ? requests.get() : inputTopics),
+                RunClock.SYSTEM);
         InputProgress progress = requests.map(channel -> InputProgress.ofRequests(inputs, channel::isFinished, output))
                 .orElseGet(() -> InputProgress.ofTopics(inputs, offsets::ofInput, offsets::hasInputCommit, output));
         InputTopics topics = new LiveTopics(admin, setup.plan().topicNames(), inputTopics, offsets, traffic);
@@ -121,7 +127,7 @@ public final class AppSession {
 
         outputTopics = new OutputTopics(connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
-        sink = setup.outputCommand().map(command -> new SinkCommand(services, guard, output));
+        sink = setup.outputCommand().map(command -> new SinkCommand(services, policy, output));
         AppEnvironment environment = new AppEnvironment(setup.launcher().command);
         environment.configuration().warnings.forEach(warning -> history.accept(new Entry.Note(warning)));
         context = new AppInstance.Context(
@@ -129,7 +135,7 @@ public final class AppSession {
                 directories,
                 environment,
                 services,
-                guard::isSinkASecondCluster,
+                policy::isSinkASecondCluster,
                 new TimeoutShortcut(admin, connection.clients(), traffic),
                 this::report);
     }
@@ -193,7 +199,7 @@ public final class AppSession {
         }
 
         AppInstance first = instances.create();
-        tasks.run(() -> guard.watch(instances.all(), services.companions));
+        tasks.run(guard::watch);
         services.start(first.state);
         tasks.run(services::watchCompanions);
         services.awaitServers(app);

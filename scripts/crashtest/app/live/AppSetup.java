@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import scripts.crashtest.app.RunPlan;
 import scripts.crashtest.history.Entry;
 import scripts.crashtest.input.InputPlan;
@@ -27,6 +28,19 @@ public record AppSetup(
         IgnoredFields ignoredFields,
         int listenPort,
         ServiceSetup services) {
+    /** Returns the launchers of the application and of its companions. */
+    Stream<Launcher> launchers() {
+        return Stream.concat(Stream.of(launcher), services.companions().stream());
+    }
+
+    /** Returns a warning if this system hides the connections of the application or of a companion. */
+    public Optional<String> warnIfUnguarded() {
+        return launchers().allMatch(Launcher::areConnectionsVisible)
+                ? Optional.empty()
+                : Optional.of("Warning: crash-test can't see your programs' connections on this system. They will write"
+                        + " made-up records to any server that they are configured for, even on another machine.");
+    }
+
     InputPlan plan() {
         return run.input();
     }

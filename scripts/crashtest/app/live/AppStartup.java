@@ -62,6 +62,9 @@ final class AppStartup {
             return;
         }
 
+        // The application may be reading from a remote broker instead.
+        session.guard.inspect();
+
         AppInstance instance =
                 session.instances.starting().orElse(session.instances.all().get(0));
         session.tasks.suspect(instance);

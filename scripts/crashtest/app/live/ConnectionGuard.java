@@ -1,5 +1,7 @@
 package scripts.crashtest.app.live;
 
+import static java.util.stream.Collectors.joining;
+
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,149 +11,175 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import scripts.crashtest.app.live.ServerPolicy.Access;
 import scripts.crashtest.calls.ServerAddress;
 import scripts.crashtest.history.Entry;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Program;
 
 /**
- * Watches which servers the application connects to. An application with a fixed address would otherwise consume and
- * commit the records of a real cluster. This class is thread-safe.
+ * Watches which servers the application and its companions connect to. If the {@link ServerPolicy} doesn't allow one,
+ * the guard kills them all, and its methods throw a refusal from then on. This class is thread-safe.
  */
 final class ConnectionGuard {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int POLLS_PER_ORPHAN_SEARCH = 25;
-    private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
-    /** A server that the output command reaches through such a URL isn't Kafka, whatever its port is. */
-    private static final Pattern URL =
-            Pattern.compile("(https?|jdbc:\\w+(:\\w+)?|postgres(ql)?|mysql|redis|mongodb)://\\S+");
+    /** The kernel's table may leave a socket out if it changes while it is read. */
+    private static final int READS_PER_INSPECTION = 3;
 
-    private final List<ServerAddress> allowed;
-    private final List<ServerAddress> ownBrokers;
+    /** One start of a program. Its downloads are tolerated until it can get records. */
+    private static final class Watched {
+        final Program program;
+        Destinations destinations = new Destinations();
+        boolean canGetRecords;
+
+        Watched(Program program) {
+            this.program = program;
+        }
+
+        /** Forgets the tolerated destinations, so that those that are still open, or are opened again, count as new. */
+        void expectRecords() {
+            if (!canGetRecords) {
+                canGetRecords = true;
+                destinations = new Destinations();
+            }
+        }
+    }
+
+    private final ServerPolicy policy;
     private final boolean areConnectionsVisible;
-    private final KafkaAddresses kafka = new KafkaAddresses();
-
-    /** The brokers of another cluster that the output command reads. */
-    private final Set<ServerAddress> sinkBrokers = ConcurrentHashMap.newKeySet();
-
+    private final List<AppInstance> instances;
+    private final List<Companion> companions;
+    private final Map<Object, Watched> watchedByOwner = new HashMap<>();
     private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
-    private volatile Optional<String> foreignBroker = Optional.empty();
 
-    ConnectionGuard(AppSetup setup, String ownBootstrap) {
-        allowed = new ArrayList<>(setup.services().allowedAddresses());
+    private boolean hasInputBegun;
+    private volatile Optional<String> refusedAddress = Optional.empty();
+    private volatile Optional<Cli.Exit> refusal = Optional.empty();
+
+    /** Both lists must be thread-safe, and may grow later. */
+    ConnectionGuard(AppSetup setup, ServerPolicy policy, List<AppInstance> instances, List<Companion> companions) {
+        this.policy = policy;
+        this.instances = instances;
+        this.companions = companions;
         areConnectionsVisible = setup.launcher().areConnectionsVisible();
-        ownBrokers = ServerAddress.findIn(ownBootstrap);
-
-        String command = expandVariables(setup.outputCommand().orElse(""));
-        URL.matcher(command).results().forEach(url -> allowed.addAll(ServerAddress.findIn(url.group())));
-        for (ServerAddress named : ServerAddress.findIn(command)) {
-            if (!allowed.contains(named) && kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
-                sinkBrokers.add(named);
-            }
-        }
     }
 
-    private static String expandVariables(String command) {
-        return SHELL_VARIABLE
-                .matcher(command)
-                .replaceAll(name -> Matcher.quoteReplacement(
-                        name.group(1).equals("KAFKA_BOOTSTRAP")
-                                ? ""
-                                : System.getenv().getOrDefault(name.group(1), "")));
-    }
-
-    /** Learns from a connection of the output command whether the sink is a second cluster. */
-    void onSinkConnection(InetSocketAddress destination) {
-        if (!isAmong(ownBrokers, destination) && !isAmong(allowed, destination) && kafka.looksLikeKafka(destination)) {
-            sinkBrokers.add(ServerAddress.of(destination));
-        }
-    }
-
-    boolean isSinkASecondCluster() {
-        return !sinkBrokers.isEmpty();
-    }
-
-    /** Runs until it is interrupted. Kills all programs and throws {@link Cli.Exit} if one uses another cluster. */
-    Void watch(List<AppInstance> instances, List<Companion> companions) throws InterruptedException {
-        Map<Object, Destinations> destinations = new HashMap<>();
+    /** Runs until it is interrupted, or until the run is refused. */
+    Void watch() throws InterruptedException {
         for (int poll = 0; ; poll++) {
-            boolean isThorough = poll % POLLS_PER_ORPHAN_SEARCH == 0;
-            for (AppInstance instance : instances) {
-                Destinations own = destinations.computeIfAbsent(instance, unused -> new Destinations());
-                for (InetSocketAddress found : poll(own, instance.program(), isThorough, !instance.traffic.isReady)) {
-                    if (instances.stream().noneMatch(other -> other.isProxy(found)) && !isAmong(ownBrokers, found)) {
-                        requireHarmless("The application", found, instances, companions);
-                        otherAddresses.add(ServerAddress.of(found).toString());
-                    }
-                }
-            }
-
-            for (Companion companion : companions) {
-                Destinations own = destinations.computeIfAbsent(companion, unused -> new Destinations());
-                boolean isStarting = instances.stream().noneMatch(instance -> instance.traffic.isReady);
-                for (InetSocketAddress found : poll(own, companion.program(), isThorough, isStarting)) {
-                    if (!companion.isProxy(found) && !isAmong(ownBrokers, found)) {
-                        requireHarmless("A companion", found, instances, companions);
-                    }
-                }
-            }
+            look(poll % POLLS_PER_ORPHAN_SEARCH == 0 ? Program.Search.ORPHANS : Program.Search.KNOWN);
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
-    /** @param isStarting true if a launcher may start the actual program at any moment */
-    private static List<InetSocketAddress> poll(
-            Destinations destinations, Optional<Program> program, boolean isThorough, boolean isStarting) {
-        if (program.isEmpty()) {
-            return List.of();
+    /** Ends the time for downloads, and checks every connection that is open now. */
+    synchronized void inspect() {
+        hasInputBegun = true;
+        instances.forEach(instance -> watched(instance, instance.program()).ifPresent(Watched::expectRecords));
+        companions.forEach(companion -> watched(companion, companion.program()).ifPresent(Watched::expectRecords));
+        for (int read = 0; read < READS_PER_INSPECTION; read++) {
+            look(Program.Search.ORPHANS);
+        }
+    }
+
+    /** Checks the connections that are new since the previous look. */
+    synchronized void look(Program.Search search) {
+        requireNoRefusal();
+
+        for (AppInstance instance : instances) {
+            watched(instance, instance.program()).ifPresent(watched -> {
+                if (hasInputBegun && instance.traffic.isReady) {
+                    watched.expectRecords();
+                }
+                List<InetSocketAddress> found = poll(watched, search, this::isProxyOfInstance);
+                found.forEach(
+                        address -> otherAddresses.add(ServerAddress.of(address).toString()));
+                requireAllowed("The application", watched, found);
+            });
         }
 
-        Program.Search search = isStarting ? Program.Search.DESCENDANTS : Program.Search.KNOWN;
+        for (Companion companion : companions) {
+            watched(companion, companion.program())
+                    .ifPresent(watched ->
+                            requireAllowed("A companion", watched, poll(watched, search, companion::isProxy)));
+        }
+    }
+
+    void requireNoRefusal() {
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+    }
+
+    private Optional<Watched> watched(Object owner, Optional<Program> program) {
+        return program.map(current -> watchedByOwner.compute(
+                owner, (unused, known) -> known != null && known.program == current ? known : new Watched(current)));
+    }
+
+    private boolean isProxyOfInstance(InetSocketAddress address) {
+        return instances.stream().anyMatch(instance -> instance.isProxy(address));
+    }
+
+    private List<InetSocketAddress> poll(Watched watched, Program.Search wanted, Predicate<InetSocketAddress> isProxy) {
+        // A launcher may start the actual program at any moment.
+        Program.Search search =
+                wanted == Program.Search.KNOWN && !watched.canGetRecords ? Program.Search.DESCENDANTS : wanted;
+
         List<InetSocketAddress> found = new ArrayList<>();
-        if (isThorough || destinations.mayHaveNew()) {
-            found.addAll(
-                    destinations.pollNew(() -> program.get().processes(isThorough ? Program.Search.ORPHANS : search)));
+        if (search == Program.Search.ORPHANS || watched.destinations.mayHaveNew()) {
+            found.addAll(watched.destinations.pollNew(() -> watched.program.processes(search)));
         }
-        if (isThorough || isStarting) {
-            found.addAll(destinations.pollNewOutside(program.get().isolatedSockets()));
+        if (search != Program.Search.KNOWN) {
+            found.addAll(watched.destinations.pollNewOutside(watched.program.isolatedSockets()));
         }
+        found.removeIf(isProxy.or(policy::isOwnBroker));
         return found;
     }
 
-    private void requireHarmless(
-            String subject, InetSocketAddress destination, List<AppInstance> instances, List<Companion> companions) {
-        // The output command needn't connect to every broker of its cluster. The others share a host or a port with it.
-        boolean isNearSink = sinkBrokers.stream()
-                .anyMatch(broker -> broker.port() == destination.getPort()
-                        || new ServerAddress(broker.host(), destination.getPort()).matches(destination));
-        boolean mayBeSink = isAmong(sinkBrokers, destination)
-                || (isNearSink && instances.stream().anyMatch(AppInstance::usesProxy));
-        if (mayBeSink || isAmong(allowed, destination) || !kafka.looksLikeKafka(destination)) {
-            return;
+    private void requireAllowed(String subject, Watched watched, List<InetSocketAddress> found) {
+        boolean usesOwnCluster = !found.isEmpty() && instances.stream().anyMatch(AppInstance::usesProxy);
+        List<InetSocketAddress> refused = found.stream()
+                .filter(address -> {
+                    Access access = policy.accessTo(address, usesOwnCluster);
+                    return access == Access.FORBIDDEN || (access == Access.ONLY_AT_START && watched.canGetRecords);
+                })
+                .toList();
+        if (!refused.isEmpty()) {
+            refuse(subject + " was killed, because it connected to ", refused);
         }
-
-        instances.forEach(AppInstance::killForGood);
-        companions.forEach(Companion::killForGood);
-        String address = ServerAddress.of(destination).toString();
-        foreignBroker = Optional.of(address);
-        throw new Cli.Exit(
-                Cli.INCOMPLETE,
-                subject + " was killed, because it connected to " + address + ", which looks like another Kafka"
-                        + " cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP. If the connection is"
-                        + " intended, add --allow-address " + address + ".");
     }
 
-    private static boolean isAmong(Collection<ServerAddress> addresses, InetSocketAddress destination) {
-        return addresses.stream().anyMatch(address -> address.matches(destination));
+    /** Kills all programs, and throws the refusal, whose message continues the given words with the servers. */
+    synchronized void refuse(String beginning, Collection<InetSocketAddress> servers) {
+        requireNoRefusal();
+
+        List<String> addresses = servers.stream()
+                .map(server -> ServerAddress.of(server).toString())
+                .toList();
+        String problem = servers.stream().anyMatch(policy::isRemote)
+                ? ". Made-up records must not reach another machine that you haven't named. Use a local server instead."
+                : ", which looks like another Kafka cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP.";
+        String options = addresses.stream()
+                .map(address -> "--allow-address " + (address.startsWith("[") ? "'" + address + "'" : address))
+                .collect(joining(" "));
+        Cli.Exit exit = new Cli.Exit(
+                Cli.REFUSED,
+                beginning + String.join(" and ", addresses) + problem + " If the connection is intended, add " + options
+                        + ".");
+
+        refusedAddress = Optional.of(addresses.get(0));
+        refusal = Optional.of(exit);
+        instances.forEach(AppInstance::killForGood);
+        companions.forEach(Companion::killForGood);
+        throw exit;
     }
 
     /** Lists the servers that the application has used besides the proxy, such as its database. */
     Entry.Connections toEntry() {
-        return new Entry.Connections(areConnectionsVisible, List.copyOf(otherAddresses), foreignBroker);
+        return new Entry.Connections(areConnectionsVisible, List.copyOf(otherAddresses), refusedAddress);
     }
 }

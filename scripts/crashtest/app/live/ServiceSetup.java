@@ -8,7 +8,7 @@ import scripts.crashtest.calls.ServerAddress;
 /**
  * Describes the servers and programs around the application.
  *
- * @param allowedAddresses servers that the application may use although they look like Kafka brokers
+ * @param allowedAddresses servers that the application may use although they are remote or look like Kafka
  * @param setupCommand runs before the application and the companions start
  */
 public record ServiceSetup(

@@ -40,7 +40,7 @@ final class SinkCommand {
     private final String line;
     private final Duration timeout;
     private final AppServices services;
-    private final ConnectionGuard guard;
+    private final ServerPolicy policy;
     private final OutputRecorder output;
 
     /** Is present in a reference run, and has read the sink of the run before it. */
@@ -49,9 +49,9 @@ final class SinkCommand {
     /** Is 0 for an empty sink, and doesn't depend on the order of the lines. */
     private volatile long lastChecksum;
 
-    SinkCommand(AppServices services, ConnectionGuard guard, OutputRecorder output) {
+    SinkCommand(AppServices services, ServerPolicy policy, OutputRecorder output) {
         this.services = services;
-        this.guard = guard;
+        this.policy = policy;
         this.output = output;
         setup = services.setup;
         timeout = services.connection.timeout();
@@ -206,7 +206,7 @@ final class SinkCommand {
             exitCode = process.awaitRoot(WATCH_INTERVAL);
         }
 
-        used.forEach(guard::onSinkConnection);
+        used.forEach(policy::onSinkConnection);
         return exitCode;
     }
 

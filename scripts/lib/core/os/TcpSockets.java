@@ -47,7 +47,7 @@ public final class TcpSockets {
     /** The state and the empty queues of a socket in TIME_WAIT. A busy machine has thousands of these. */
     private static final String CLOSED_COLUMNS = " 06 00000000:00000000 ";
 
-    /** A socket that listens, is connecting or is connected. */
+    /** One row of the kernel's table of sockets. */
     public record TcpSocket(
             InetSocketAddress local, InetSocketAddress remote, String state, String inode, String account) {
         public boolean isListening() {
@@ -56,6 +56,11 @@ public final class TcpSockets {
 
         public boolean isConnecting() {
             return state.equals(CONNECTING_STATE);
+        }
+
+        /** Returns true if no process has the socket open. */
+        public boolean isClosed() {
+            return inode.equals("0");
         }
     }
 
@@ -110,6 +115,11 @@ public final class TcpSockets {
         return read(OWN_NETWORK, inodes::contains);
     }
 
+    /** Returns all sockets in this network namespace. The end that closes a connection first stays for a minute. */
+    public static List<TcpSocket> includingClosed() {
+        return read(OWN_NETWORK, line -> true, inode -> inode.matches("\\d+"));
+    }
+
     /** Returns the inodes of all Unix sockets. Every JVM has one. */
     public static List<String> unixInodes() {
         try {
@@ -143,11 +153,16 @@ public final class TcpSockets {
     }
 
     private static List<TcpSocket> read(Path directory, Predicate<String> isWantedInode) {
+        return read(directory, line -> !line.contains(CLOSED_COLUMNS), isWantedInode);
+    }
+
+    private static List<TcpSocket> read(
+            Path directory, Predicate<String> isWantedLine, Predicate<String> isWantedInode) {
         List<TcpSocket> sockets = new ArrayList<>();
         for (String table : TABLES) {
             try {
                 for (String line : Files.readAllLines(directory.resolve(table))) {
-                    if (line.contains(CLOSED_COLUMNS)) {
+                    if (!isWantedLine.test(line)) {
                         continue;
                     }
 

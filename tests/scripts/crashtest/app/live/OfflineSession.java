@@ -1,10 +1,12 @@
 package scripts.crashtest.app.live;
 
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsResult;
 import org.apache.kafka.common.KafkaFuture;
@@ -115,8 +117,11 @@ final class OfflineSession {
     }
 
     SinkCommand newSink() {
-        ConnectionGuard guard = new ConnectionGuard(setup, connection.options.bootstrapServer);
-        return new SinkCommand(services, guard, output);
+        return new SinkCommand(services, newPolicy(OwnNetworks::contain), output);
+    }
+
+    ServerPolicy newPolicy(Predicate<InetAddress> isOnThisMachine) {
+        return new ServerPolicy(setup, connection.options.bootstrapServer, isOnThisMachine);
     }
 
     void close() throws Exception {

@@ -120,7 +120,7 @@ public final class AppProbe {
                     return;
                 }
                 if (app.state().clock.since(startNanos).compareTo(timeout) > 0) {
-                    session.guard.inspect();
+                    session.guard.inspectStalledStart();
                     throw new Cli.Exit(
                             Cli.INCOMPLETE,
                             ("The application read no topic within " + timeout.toSeconds()

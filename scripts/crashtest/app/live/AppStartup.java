@@ -62,8 +62,7 @@ final class AppStartup {
             return;
         }
 
-        // The application may be reading from a remote broker instead.
-        session.guard.inspect();
+        session.guard.inspectStalledStart();
 
         AppInstance instance =
                 session.instances.starting().orElse(session.instances.all().get(0));

@@ -26,6 +26,7 @@ import scripts.lib.core.os.Program;
 final class ConnectionGuard {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int POLLS_PER_ORPHAN_SEARCH = 25;
+    private static final Set<Integer> WEB_PORTS = Set.of(80, 443, 3128, 8080, 8081, 8443);
 
     /** The kernel's table may leave a socket out if it changes while it is read. */
     private static final int READS_PER_INSPECTION = 3;
@@ -83,6 +84,18 @@ final class ConnectionGuard {
         companions.forEach(companion -> watched(companion, companion.program()).ifPresent(Watched::expectRecords));
         for (int read = 0; read < READS_PER_INSPECTION; read++) {
             look(Program.Search.ORPHANS);
+        }
+    }
+
+    /** An application that never reads its input may be using a remote broker instead, or may still be downloading. */
+    synchronized void inspectStalledStart() {
+        for (AppInstance instance : instances) {
+            instance.program().map(Watched::new).ifPresent(watched -> {
+                watched.expectRecords();
+                List<InetSocketAddress> found = poll(watched, Program.Search.ORPHANS, this::isProxyOfInstance);
+                found.removeIf(address -> WEB_PORTS.contains(address.getPort()));
+                requireAllowed("The application", watched, found);
+            });
         }
     }
 

@@ -54,7 +54,8 @@ final class ServerPolicy {
 
         for (ServerAddress named :
                 new MentionedServers(setup.outputCommand().orElse(""), System.getenv()).asAddresses()) {
-            if (!allowed.contains(named) && kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
+            boolean isOtherServer = allowed.contains(named) || MentionedServers.DATABASE_PORTS.contains(named.port());
+            if (!isOtherServer && kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
                 sinkBrokers.add(named);
                 allowed.add(named);
             }

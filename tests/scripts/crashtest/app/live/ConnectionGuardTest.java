@@ -123,6 +123,13 @@ class ConnectionGuardTest {
     }
 
     @Test
+    void anApplicationThatStartsOnARemoteBrokerInsteadIsRefused() throws Exception {
+        start("connect; reach started");
+
+        assertEquals(Cli.REFUSED, assertThrows(Cli.Exit.class, guard::inspectStalledStart).code);
+    }
+
+    @Test
     void aNamedServerGetsEveryRecord() throws Exception {
         start("connect; reach started", "--allow-address", address);
         feed(this::connectBriefly);

@@ -34,8 +34,8 @@ class ServerPolicyTest {
         [2001:db8:0:0:0:0:0:7]:80  | --allow-address  | [2001:db8::7]:80                 | ALLOWED
         203.0.113.7:6379           | --allow-address  | 203.0.113.7:5432                 | FORBIDDEN
         203.0.113.7:5432           | command          | jdbc:postgresql://203.0.113.7/db | ALLOWED
-        203.0.113.7:443            | command          | https://me:pw@203.0.113.7/a      | ALLOWED
-        203.0.113.7:6379           | command          | https://203.0.113.7/a            | FORBIDDEN
+        203.0.113.7:3306           | command          | mysql://me:pw@203.0.113.7/a      | ALLOWED
+        203.0.113.7:6379           | command          | mysql://203.0.113.7/a            | FORBIDDEN
         203.0.113.7:5432           | command          | postgres://203.0.113.7:5433/db   | FORBIDDEN
         203.0.113.7:7777           | command          | --db=203.0.113.7:7777            | ALLOWED
         203.0.113.7:3306           | command          | DB_HOST=203.0.113.7              | ALLOWED

@@ -202,8 +202,6 @@ public class FailoverMatrix implements Callable<Integer> {
         common.err = screen.above(common.err);
         cluster = new MatrixCluster(common, accessOptions.access(), out, choice);
 
-        common.logs.add(results::programLogs);
-
         Exception ended = null;
         try {
             runs.run(screen);
@@ -214,7 +212,7 @@ public class FailoverMatrix implements Callable<Integer> {
             try {
                 cluster.end();
             } finally {
-                common.logs.mask();
+                common.logs.close();
             }
             cluster.release();
         }

@@ -1,6 +1,7 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ArgumentExpander.java
+//SOURCES ../lib/core/cli/CapturedLog.java
 //SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
@@ -14,6 +15,7 @@
 //SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/ProgramSecrets.java
 //SOURCES ../lib/core/cli/Runner.java
@@ -36,6 +38,13 @@
 //SOURCES ../lib/core/connection/NodeClient.java
 //SOURCES ../lib/core/kafka/NodeView.java
 //SOURCES ../lib/core/kafka/PortState.java
+//SOURCES ../lib/core/os/LocalProcess.java
+//SOURCES ../lib/core/os/OwnFiles.java
+//SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessStat.java
+//SOURCES ../lib/core/os/RecordedProcess.java
+//SOURCES ../lib/core/os/RunLock.java
+//SOURCES ../lib/core/os/ScratchDirectory.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java
 //SOURCES ../lib/core/util/ExitCodes.java

@@ -8,6 +8,7 @@ import java.util.Map;
  *
  * @param variables the program gets these, unless its command sets them itself
  * @param state is mounted at the same path in a container
+ * @param log receives the unmasked output, so it must not be in the run directory
  * @param owner a directory that only one run at a time can have
  */
 public record Launch(

@@ -10,11 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 
-/** The file to which a program prints. No text from it is escaped. */
-public record LogFile(Path path, Secrets secrets) {
+/**
+ * Reads the output of a program. No text from it is escaped.
+ *
+ * @param path the masked copy, which messages name
+ * @param original the file to which the program prints
+ */
+public record LogFile(Path path, Path original, Secrets secrets) {
     /** A program in a tight error loop can print gigabytes. */
     private static final int MAX_READ_BYTES = 4_000_000;
 
@@ -22,8 +28,12 @@ public record LogFile(Path path, Secrets secrets) {
     private static final int TAIL_LINES = 10;
     private static final int MAX_SHOWN_LENGTH = 300;
 
+    public LogFile(CapturedLog log, Secrets secrets) {
+        this(log.path(), log.original(), secrets);
+    }
+
     public long size() {
-        return path.toFile().length();
+        return original.toFile().length();
     }
 
     /** Returns the lines between two positions, or the first few megabytes of them, without the known secrets. */
@@ -33,7 +43,7 @@ public record LogFile(Path path, Secrets secrets) {
 
     /** These lines must never be shown or stored. */
     public Stream<String> rawLines(long from, long to) {
-        try (RandomAccessFile in = new RandomAccessFile(path.toFile(), "r")) {
+        try (RandomAccessFile in = new RandomAccessFile(original.toFile(), "r")) {
             byte[] bytes = new byte[(int) Math.max(0, Math.min(Math.min(to, in.length()) - from, MAX_READ_BYTES))];
             in.seek(from);
             in.readFully(bytes);

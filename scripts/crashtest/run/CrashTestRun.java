@@ -203,7 +203,6 @@ public final class CrashTestRun extends RecordedRun {
     protected void setUp() throws Exception {
         Cli.Common connection = common.forStep("crash-test", common.err, journal::record);
         var directories = new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
-        common.logs.add(directories::programLogs);
         AppSession session = new AppSession(setup, connection, directories, history);
         workload = new CrashWorkload(new PeriodLoop(new LiveApp(session), scenario, rate, surroundings()), session);
         rig.watch().awaitInSync();

@@ -61,9 +61,8 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
             history.accept(setup.run().header());
             Session connection = cluster.session.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
-            common.logs.add(directories::programLogs);
             AppSession session = new AppSession(setup, connection, directories, history);
-            try (AutoCloseable logs = common.logs::mask;
+            try (AutoCloseable logs = common.logs::close;
                     AutoCloseable application = session::close) {
                 common.say("Starting the application ...");
                 Observation seen = new AppProbe(session).run(line -> common.say("%s", Cli.printable(line)));

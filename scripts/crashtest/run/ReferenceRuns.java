@@ -57,7 +57,6 @@ record ReferenceRuns(
             Session connection = cluster.session.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
 
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
-            common.logs.add(directories::programLogs);
             AppSession session = new AppSession(setup, connection, directories, history);
             LiveApp app = new LiveApp(session);
             try (AutoCloseable application = session::close) {

@@ -81,7 +81,7 @@ final class AppInstance implements Instance {
         this.traffic = traffic;
         this.proxy = proxy;
         state = context.directories.run().resolve("state-" + number).toAbsolutePath();
-        log = new LogFile(context.directories.run().resolve("app-" + number + ".log"), context.setup.secrets());
+        log = new LogFile(context.services.openLog("app-" + number + ".log"), context.setup.secrets());
         dumps = new ThreadDumps(log);
     }
 
@@ -103,7 +103,7 @@ final class AppInstance implements Instance {
                         state,
                         context.isSinkASecondCluster.getAsBoolean()),
                 state,
-                log.path(),
+                log.original(),
                 context.directories.cluster());
         traffic.onStart();
         if (isDumped) {

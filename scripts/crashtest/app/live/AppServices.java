@@ -19,6 +19,7 @@ import scripts.crashtest.calls.Calls;
 import scripts.crashtest.calls.Dependency;
 import scripts.crashtest.calls.ServerAddress;
 import scripts.crashtest.logs.LogFile;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramEnvironment;
@@ -36,7 +37,6 @@ final class AppServices {
     final Session connection;
     final AppDirectories directories;
 
-    private final Path setupLog;
     private final Map<String, Dependency> proxies = new ConcurrentHashMap<>();
 
     /** A server that the setup command starts in the background runs until the end of the session. */
@@ -46,7 +46,6 @@ final class AppServices {
         this.setup = setup;
         this.connection = connection;
         this.directories = directories;
-        setupLog = directories.run().resolve("setup.log");
         registry = new AppRegistry(setup.services().registry());
     }
 
@@ -63,10 +62,16 @@ final class AppServices {
 
         registry.registerOutputSchema(setup.outputTopics());
         for (Launcher launcher : setup.services().companions()) {
-            Companion companion = new Companion(companions.size() + 1, launcher, connection, directories.run());
+            int number = companions.size() + 1;
+            Companion companion = new Companion(number, launcher, connection, openLog("companion-" + number + ".log"));
             companions.add(companion);
             companion.start(setup, directories, registry);
         }
+    }
+
+    /** Returns the log with this name in the run directory. */
+    CapturedLog openLog(String name) {
+        return connection.logs().open(directories.run().resolve(name));
     }
 
     private void removeLeftOver() {
@@ -76,8 +81,11 @@ final class AppServices {
 
     private void runSetup(String line, Path state) throws IOException, InterruptedException {
         Files.createDirectories(state);
-        ProcessBuilder builder = toShell(line, 1, state).redirectErrorStream(true);
-        ProcessTree process = ProcessTree.ownedBy(directories.cluster(), builder.redirectOutput(setupLog.toFile()));
+        CapturedLog log = openLog("setup.log");
+        ProcessBuilder builder = toShell(line, 1, state)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.original().toFile()));
+        ProcessTree process = ProcessTree.ownedBy(directories.cluster(), builder);
         setupProcesses = Optional.of(process);
 
         OptionalInt exitCode = process.awaitRoot(setup.startupTimeout());
@@ -91,10 +99,9 @@ final class AppServices {
         if (exitCode.getAsInt() != 0) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
-                    "The setup command failed with exit code " + exitCode.getAsInt() + ". Its output is in " + setupLog
-                            + new LogFile(setupLog, setup.secrets())
-                                    .lastWords()
-                                    .replaceFirst("^:", ", and ends with:"));
+                    "The setup command failed with exit code " + exitCode.getAsInt() + ". Its output is in "
+                            + log.path()
+                            + new LogFile(log, setup.secrets()).lastWords().replaceFirst("^:", ", and ends with:"));
         }
     }
 

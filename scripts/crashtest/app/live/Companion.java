@@ -24,6 +24,7 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.cli.Session;
@@ -55,7 +56,7 @@ final class Companion implements TrafficObserver {
         }
     };
 
-    private final Path log;
+    private final CapturedLog log;
 
     private final int number;
     private final Launcher launcher;
@@ -66,10 +67,10 @@ final class Companion implements TrafficObserver {
     private volatile boolean hasJoined;
     private volatile boolean hasFetched;
 
-    Companion(int number, Launcher launcher, Session connection, Path run) {
+    Companion(int number, Launcher launcher, Session connection, CapturedLog log) {
         this.number = number;
         this.launcher = launcher;
-        log = run.resolve("companion-" + number + ".log");
+        this.log = log;
 
         Upstream upstream = new Upstream(Endpoint.parse(connection.addresses()), connection.client());
         proxy = new WitnessProxy(launcher.access(), 0, upstream, this, new WireFaults(connection));
@@ -103,8 +104,8 @@ final class Companion implements TrafficObserver {
         Map<String, String> variables =
                 new AppEnvironment(launcher.command).variables(bootstrap, registryUrl, state, false);
         try {
-            program =
-                    Optional.of(launcher.start(new Launch(placeholders, variables, state, log, directories.cluster())));
+            program = Optional.of(
+                    launcher.start(new Launch(placeholders, variables, state, log.original(), directories.cluster())));
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,

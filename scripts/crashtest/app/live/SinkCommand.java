@@ -22,6 +22,7 @@ import org.apache.kafka.common.utils.Utils;
 import scripts.crashtest.input.InputRecords;
 import scripts.crashtest.logs.LogFile;
 import scripts.crashtest.output.OutputRecorder;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.ProcessTree;
@@ -159,12 +160,12 @@ final class SinkCommand {
             throws IOException, InterruptedException {
         List<Path> results = new ArrayList<>();
         for (AppInstance instance : isPerInstance() ? instances : instances.subList(0, 1)) {
-            Path result = resultFile(instance);
+            CapturedLog result = services.openLog("sink-" + instance.number + ".txt");
             Optional<String> problem = run(instance, result);
             if (problem.isPresent()) {
                 return problem;
             }
-            results.add(result);
+            results.add(result.original());
         }
 
         try (Stream<String> lines = results.stream().flatMap(SinkCommand::lines)) {
@@ -173,11 +174,14 @@ final class SinkCommand {
         return Optional.empty();
     }
 
-    private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
-        Path errors = services.directories.run().resolve("sink-errors.log");
+    private Optional<String> run(AppInstance instance, CapturedLog result) throws IOException, InterruptedException {
+        CapturedLog errors = services.openLog("sink-errors.log");
+        result.clear();
+        errors.clear();
+
         ProcessBuilder builder = services.toShell(line, instance.number, instance.state)
-                .redirectOutput(result.toFile())
-                .redirectError(errors.toFile());
+                .redirectOutput(result.original().toFile())
+                .redirectError(errors.original().toFile());
 
         ProcessTree process = ProcessTree.ownedBy(services.directories.cluster(), builder);
         try {
@@ -208,10 +212,6 @@ final class SinkCommand {
 
         used.forEach(policy::onSinkConnection);
         return exitCode;
-    }
-
-    private Path resultFile(AppInstance instance) {
-        return services.directories.run().resolve("sink-" + instance.number + ".txt");
     }
 
     private static Stream<String> lines(Path file) {

@@ -50,7 +50,7 @@ final class ThreadDumps {
             return List.of();
         }
 
-        Files.writeString(log.path(), ANNOUNCEMENT, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(log.original(), ANNOUNCEMENT, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
 
         boolean isPaused = false;
         List<ThreadState> threads = new ArrayList<>();

@@ -283,6 +283,11 @@ public class Cli extends ExitCodes {
         }
 
         @Override
+        public CapturedLogs logs() {
+            return logs;
+        }
+
+        @Override
         public void redirectResults(PrintWriter stream) {
             out = stream;
         }

@@ -2,96 +2,83 @@ package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** Rewrites the log of a user's program without its secrets. All other bytes stay as they are. */
+/**
+ * Masks a program's output as it arrives. All other bytes stay as they are, because Latin-1 maps each byte to one
+ * character and back. An unfinished line is held back, because it may end inside a secret.
+ */
 public final class LogMasker {
-    private static final int BLOCK_BYTES = 1 << 16;
+    /** A longer line is passed on in pieces, so that it can't exhaust the heap. */
+    private static final int MAX_HELD_CHARS = 1 << 20;
+
+    /** This much of a long line waits for the next piece, which may contain the rest of a secret. */
+    private static final int OVERLAP_CHARS = 1 << 16;
 
     /** Each secret in a line is compared with each of its IDs. */
     private static final int MAX_IDS_PER_LINE = 100;
 
     private final Secrets secrets;
     private final List<Pattern> idPatterns;
-    private final BooleanSupplier isOutOfTime;
+    private final StringBuilder held = new StringBuilder();
 
     /** The first group of each pattern captures a record's ID, which a later check of the log needs unchanged. */
-    public LogMasker(Secrets secrets, List<Pattern> idPatterns, BooleanSupplier isOutOfTime) {
+    public LogMasker(Secrets secrets, List<Pattern> idPatterns) {
         this.secrets = secrets;
         this.idPatterns = idPatterns;
-        this.isOutOfTime = isOutOfTime;
     }
 
-    /** The file is replaced as a whole or not at all. */
-    public void mask(Path file) throws IOException {
-        if (!secrets.hasValues() || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-
-        Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), "masking", ".tmp");
-        try {
-            if (copyMasked(file, draft)) {
-                if (!WindowsAcl.governs(file)) {
-                    Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(file));
-                }
-                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    /** Writes the lines that these bytes complete. */
+    public void copy(byte[] bytes, OutputStream out) throws IOException {
+        String text = new String(bytes, ISO_8859_1);
+        StringBuilder masked = new StringBuilder();
+        int start = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            if (bytes[i] == '\n' || bytes[i] == '\r') {
+                held.append(text, start, i + 1);
+                masked.append(takeLine());
+                start = i + 1;
             }
-        } finally {
-            Files.deleteIfExists(draft);
         }
+
+        held.append(text, start, bytes.length);
+        if (held.length() > MAX_HELD_CHARS) {
+            masked.append(takePiece());
+        }
+        out.write(masked.toString().getBytes(ISO_8859_1));
     }
 
-    /** Returns true if the copy differs. A reader of lines would lose the difference between the line endings. */
-    private boolean copyMasked(Path source, Path target) throws IOException {
-        try (InputStream in = Files.newInputStream(source);
-                OutputStream out = new BufferedOutputStream(Files.newOutputStream(target), BLOCK_BYTES)) {
-            boolean differs = false;
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
-            for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
-                if (isOutOfTime.getAsBoolean()) {
-                    throw new IOException("there wasn't enough time after Ctrl-C");
-                }
-
-                int start = 0;
-                for (int i = 0; i < block.length; i++) {
-                    if (block[i] == '\n' || block[i] == '\r') {
-                        line.write(block, start, i + 1 - start);
-                        differs |= moveMasked(line, out);
-                        start = i + 1;
-                    }
-                }
-                line.write(block, start, block.length - start);
-            }
-            return moveMasked(line, out) || differs;
-        }
+    /** Writes the unfinished line. Call this only if no more of that line can follow. */
+    public void finish(OutputStream out) throws IOException {
+        out.write(takeLine().getBytes(ISO_8859_1));
     }
 
-    /** Returns true if the line has changed. Latin-1 maps each byte to one character and back. */
-    private boolean moveMasked(ByteArrayOutputStream bytes, OutputStream out) throws IOException {
-        String line = bytes.toString(ISO_8859_1);
-        bytes.reset();
+    private String takeLine() {
+        String line = held.toString();
+        held.setLength(0);
 
         // The user's patterns can be slow, so they see only the lines that would change.
         String masked = secrets.hide(line);
-        if (!masked.equals(line) && !idPatterns.isEmpty()) {
-            masked = secrets.hide("", line, SecretValue.Reach.IN_FOREIGN_TEXT, namesIn(line));
-        }
+        return masked.equals(line) || idPatterns.isEmpty()
+                ? masked
+                : secrets.hide("", line, SecretValue.Reach.IN_FOREIGN_TEXT, namesIn(line));
+    }
 
-        out.write(masked.getBytes(ISO_8859_1));
-        return !masked.equals(line);
+    /** A cut is safe if the text after it is masked in the same way without the text before it. */
+    private String takePiece() {
+        String masked = secrets.hide(held.toString());
+        for (int cut = held.length() - OVERLAP_CHARS; ; cut++) {
+            String maskedRest = secrets.hide(held.substring(cut));
+            if (masked.endsWith(maskedRest)) {
+                held.delete(0, cut);
+                return masked.substring(0, masked.length() - maskedRest.length());
+            }
+        }
     }
 
     private Set<String> namesIn(String line) {

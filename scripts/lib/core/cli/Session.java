@@ -21,6 +21,9 @@ public interface Session extends ClusterConnection, Reporter {
     /** Returns the passwords and tokens that must not appear in any output or file. */
     Secrets secrets();
 
+    /** Returns the logs through which the output of the user's programs must reach a run directory. */
+    CapturedLogs logs();
+
     /** Sends the result lines of a step, which has no stdout of its own, to this stream. */
     void redirectResults(PrintWriter stream);
 

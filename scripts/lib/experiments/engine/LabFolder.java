@@ -139,14 +139,6 @@ public final class LabFolder implements Closeable {
         OwnFiles.replace(file(name), text);
     }
 
-    /** Returns the files to which the user's programs may have printed. */
-    List<Path> programLogs() {
-        return files.stream()
-                .filter(name -> name.endsWith(".log"))
-                .map(this::file)
-                .toList();
-    }
-
     /** Returns which of the results are not there. */
     public List<String> missing() {
         return results.stream().filter(name -> !Files.exists(file(name))).toList();

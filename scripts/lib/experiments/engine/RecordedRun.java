@@ -129,7 +129,6 @@ public abstract class RecordedRun implements Experiment {
             }
         }
 
-        common.logs.add(folder::programLogs);
         common.listener = journal::record;
         common.patience = Injector.undoPatience(common.options.timeout);
         ClusterWatch watch = new ClusterWatch(cluster, watchedTopics, this::onSnapshot);
@@ -255,7 +254,7 @@ public abstract class RecordedRun implements Experiment {
             return isWritten.join();
         } finally {
             // A failed cleanup may not have reached the logs.
-            common.logs.mask();
+            common.logs.close();
         }
     }
 
@@ -271,7 +270,7 @@ public abstract class RecordedRun implements Experiment {
                 AutoCloseable summary = report.delayTerminalSummary();
                 AutoCloseable locks = this::release;
                 AutoCloseable page = report::writePage;
-                AutoCloseable logs = common.logs::mask;
+                AutoCloseable logs = common.logs::close;
                 AutoCloseable tasks = background::shutdownNow;
                 AutoCloseable events = journal;
                 AutoCloseable nodes = () -> leaveCluster(code)) {
@@ -318,7 +317,7 @@ public abstract class RecordedRun implements Experiment {
     private void nameUndone() {
         LivePrograms.killAll();
         common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_SECOND_CTRL_C);
-        common.logs.mask();
+        common.logs.close();
         if (report != null) {
             report.printDelayedSummary();
         }

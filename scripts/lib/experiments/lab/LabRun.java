@@ -328,7 +328,7 @@ public final class LabRun extends RecordedRun {
 
         consumers.leaveOutEarlierRecords();
         ReportedStoredStep stored = new ReportedStoredStep(choice, journal, cluster.session);
-        ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
+        ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder, cluster.session.logs());
         checks = new LabChecks(rig, folder, verdict, stored, processed);
     }
 

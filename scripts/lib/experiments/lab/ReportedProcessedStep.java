@@ -12,6 +12,7 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.CapturedLogs;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.engine.LabFolder;
@@ -34,7 +35,7 @@ public final class ReportedProcessedStep {
      * Starts following the consumers' output. Create the step before they start, because output buffering can only be
      * detected while the file is being written.
      */
-    public ReportedProcessedStep(LabOptions options, LabFolder directory) throws IOException {
+    public ReportedProcessedStep(LabOptions options, LabFolder directory, CapturedLogs logs) throws IOException {
         reported = options.processedOption.newCollector(options.guarantee.value).orElse(null);
         guarantee = options.guarantee.value;
         recordId = options.storedOptions.recordId();
@@ -42,7 +43,7 @@ public final class ReportedProcessedStep {
 
         if (reported != null) {
             follower = new OutputFollower(List.of(reported));
-            follower.followLog(directory.file("consumers.log"));
+            follower.followLog(logs.open(directory.file("consumers.log")).original());
         }
     }
 

@@ -10,6 +10,7 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.util.Guarantee;
@@ -45,9 +46,10 @@ public final class ReportedStoredStep {
         journal.begin(journal.text("word.title"), "check-delivery " + arguments);
         journal.ask("word.question");
 
+        CapturedLog log = common.logs().open(directory.file("producer.log"));
         ReportedRecords reported = new ReportedRecords("--stored", options.stored);
         reported.guarantee = guarantee;
-        LogFiles.read(directory.file("producer.log").toFile(), reported);
+        LogFiles.read(log.original().toFile(), reported);
         Set<String> topics = new TreeSet<>();
         verdict.delivery.verdicts().forEach(topicVerdict -> topics.add(topicVerdict.topic()));
         topics.retainAll(DeliveryCheck.withoutInternalTopics(

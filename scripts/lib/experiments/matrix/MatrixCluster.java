@@ -294,7 +294,7 @@ public final class MatrixCluster {
     private void nameUndone() {
         LivePrograms.killAll();
         common.logs.giveUpAfter(CapturedLogs.TIME_AFTER_SECOND_CTRL_C);
-        common.logs.mask();
+        common.logs.close();
         if (cluster != null && cluster.isUp()) {
             if (isOwn()) {
                 cluster.nameEnd();

@@ -206,17 +206,6 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
         }
     }
 
-    /** Returns the files to which the user's programs have printed. */
-    public List<Path> programLogs() {
-        try {
-            return list(OURS).stream()
-                    .filter(file -> file.toString().endsWith(".log"))
-                    .toList();
-        } catch (IOException deleted) {
-            return List.of();
-        }
-    }
-
     void append(Path file, Map<String, Object> fields) throws IOException {
         String line = secrets.hideInJson(Cli.printable(JSON.std.asString(fields))) + "\n";
         Files.writeString(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

@@ -81,7 +81,7 @@ final class MatrixTrial {
     // ---- A producer ----
 
     private MatrixRun breakUnderProducer(MatrixLoad load) throws Exception {
-        long logStart = Files.exists(folder.output()) ? Files.size(folder.output()) : 0;
+        long logStart = cluster.word.stored == null ? 0 : Files.size(originalOutput());
         MatrixScenario scenario = new MatrixScenario(plan, load, Optional.empty());
         return new MatrixExperiment<>(List.of(load), scenario::actions, () -> checkProducer(load, logStart))
                 .run(cluster, List.of(load.topic));
@@ -105,7 +105,7 @@ final class MatrixTrial {
     /** Adds what the program says to be stored, and is not. */
     private MatrixRun withItsWord(MatrixRun run, String topic, long logStart) throws Exception {
         ReportedRecords said = new ReportedRecords("--stored", cluster.word.stored);
-        ProgramOutput.readLog(folder.output(), logStart, said);
+        ProgramOutput.readLog(originalOutput(), logStart, said);
         Session common = cluster.connection("check-delivery", event -> {});
         ReportedVerdict word = ReportedStoredCheck.run(
                 ResultWriter.recordingIn(common), said, cluster.word.recordId(), Set.of(topic), Map.of());
@@ -119,6 +119,10 @@ final class MatrixTrial {
                 .add(word.outcome().result())
                 .result();
         return new MatrixRun(plan, measures, new MatrixRun.Outcome(verdict, tookMs(), reasons));
+    }
+
+    private Path originalOutput() {
+        return cluster.cluster.session.logs().open(folder.output()).original();
     }
 
     private PowerLoss powerLoss() {

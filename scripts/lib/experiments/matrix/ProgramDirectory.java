@@ -54,8 +54,8 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
                 .toList();
     }
 
-    /** Creates the file that receives the program's output during a run, and keeps that of an earlier attempt. */
-    Path createLog(ProgramResult.Plan plan) throws IOException {
+    /** Returns the file that receives the program's output during a run, and keeps that of an earlier attempt. */
+    Path prepareLog(ProgramResult.Plan plan) throws IOException {
         String safeName = plan.program().name().replaceAll("[^\\w.]+", "-").replaceAll("^-|-$", "");
         String shortName = safeName.substring(0, Math.min(MAX_PROGRAM_NAME_LENGTH, safeName.length()));
 
@@ -66,7 +66,7 @@ final class ProgramDirectory extends MatrixResults<ProgramResult> {
 
         Path log = path.resolve(fileName);
         EarlierResult.keep(log);
-        return Files.writeString(log, "");
+        return log;
     }
 
     /** Returns the path of the witness ledger for a log file, and keeps that of an earlier attempt. */

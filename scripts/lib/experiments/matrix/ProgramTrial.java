@@ -87,7 +87,7 @@ final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener
         for (ProgramResult.Plan plan : plans) {
             String topic = topics().get(programs.size());
             cluster.createTopic(topic, PARTITIONS, Map.of("min.insync.replicas", "2"));
-            programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
+            programs.add(new ProgramUnderTest(cluster, plan, topic, directory.prepareLog(plan)));
         }
 
         Await.within(STARTUP_TIMEOUT, () -> programs.stream().allMatch(ProgramUnderTest::isReadyForFault));

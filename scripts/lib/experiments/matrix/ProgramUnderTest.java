@@ -13,6 +13,7 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -49,16 +50,18 @@ final class ProgramUnderTest {
     private long lastProgressMs = System.currentTimeMillis();
     private long reportedBeforeFault;
 
-    /** Starts the program and redirects its output to {@code log}. */
+    /** Starts the program and replaces the contents of {@code log} with its output. */
     ProgramUnderTest(MatrixCluster cluster, ProgramResult.Plan plan, String topic, Path log) throws Exception {
         this.cluster = cluster;
         this.plan = plan;
         this.topic = topic;
         logFileName = log.getFileName().toString();
 
+        CapturedLog output = cluster.cluster.session.logs().open(log);
+        output.clear();
         reported = new ReportedRecords("--stored", cluster.word.stored);
         outputFollower = new OutputFollower(List.of(reported));
-        outputFollower.followLog(log);
+        outputFollower.followLog(output.original());
 
         responseDropper = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
                 ? Optional.of(new ResponseDropper(cluster.cluster, ProgramDirectory.prepareLedger(log)))

@@ -33,7 +33,7 @@ public record ProgramReport(String command, List<ClientSettings> clients, Option
     private static Optional<ProgramExit> parseExit(Map<?, ?> fields) {
         if (fields.get("exitCode") instanceof Integer code) {
             Instant exitedAt = Instant.parse(fields.get("endedAt").toString());
-            return Optional.of(new ProgramExit(code, exitedAt, null));
+            return Optional.of(new ProgramExit(code, exitedAt, null, null));
         }
         return Optional.empty();
     }

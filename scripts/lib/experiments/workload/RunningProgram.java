@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import scripts.lib.checks.reported.OutputFollower;
+import scripts.lib.core.cli.CapturedLog;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramEnvironment;
@@ -21,7 +22,7 @@ public final class RunningProgram {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final ProcessTree processes;
-    private final Path output;
+    private final CapturedLog log;
     private volatile ProgramExit exit;
     private volatile boolean isStopRequested;
     private boolean hadSeveralProcesses;
@@ -31,17 +32,18 @@ public final class RunningProgram {
      *
      * @param placeholders the values of the command's placeholders, which must include "bootstrap"
      * @param connection the run's connection to the tested cluster
-     * @param output the file to which the program's stdout and stderr are appended
+     * @param output the file to which the program's stdout and stderr are appended, without their secrets
      */
     public RunningProgram(ProgramCommand command, Map<String, String> placeholders, Session connection, Path output) {
-        this.output = output;
+        log = connection.logs().open(output);
 
         ProcessBuilder builder =
                 ProgramEnvironment.forCluster(OperatingSystem.inShell(command.expand(placeholders)), connection);
         builder.environment().put("KAFKA_BOOTSTRAP", placeholders.get("bootstrap"));
         // A Python program would otherwise lose its buffered output when it is killed.
         builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
-        builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder.redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.original().toFile()));
         builder.redirectInput(OperatingSystem.NULL_DEVICE);
 
         try {
@@ -57,7 +59,7 @@ public final class RunningProgram {
     private void recordExit(Process exited) {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         if (!isStopRequested) {
-            exit = new ProgramExit(exited.exitValue(), now, output);
+            exit = new ProgramExit(exited.exitValue(), now, log.path(), log.original());
         }
     }
 

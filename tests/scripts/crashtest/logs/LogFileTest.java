@@ -21,7 +21,7 @@ class LogFileTest {
 
     private LogFile log(String text) throws IOException {
         Secrets secrets = ProgramSecrets.in(List.of("DB_PASSWORD=made-up-secret"), Map.of());
-        return new LogFile(Files.writeString(directory.resolve("app.log"), text), secrets);
+        return new LogFile(Path.of("run", "app.log"), Files.writeString(directory.resolve("app.log"), text), secrets);
     }
 
     private void assertMostFrequent(String event, String message) throws IOException {
@@ -107,10 +107,10 @@ class LogFileTest {
     void theFirstLevelOnALineDecidesAndALongSecretIsMaskedBeforeItIsCut() throws IOException {
         String secret = "word ".repeat(500).strip();
         Path file = log("INFO Created the topic ERROR-events\nWARN Busy\njava.net.BindException: " + secret + "\n")
-                .path();
+                .original();
 
         List<LogError> errors =
-                new LogFile(file, ProgramSecrets.in(List.of(), Map.of("PASSWORD", secret))).recentErrors();
+                new LogFile(file, file, ProgramSecrets.in(List.of(), Map.of("PASSWORD", secret))).recentErrors();
 
         assertEquals(
                 List.of("java.net.BindException: ***"),

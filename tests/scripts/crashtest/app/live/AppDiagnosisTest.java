@@ -121,7 +121,7 @@ class AppDiagnosisTest {
 
     @Test
     void aFailedStartIsNoticedEvenIfTheProcessLivesOn() throws Exception {
-        Files.writeString(session.instance.log.path(), "ERROR java.net.BindException: Address already in use\n");
+        Files.writeString(session.instance.log.original(), "ERROR java.net.BindException: Address already in use\n");
 
         assertEndsWith("logged that it failed to start, but it didn't exit");
     }
@@ -137,7 +137,7 @@ class AppDiagnosisTest {
     @Test
     void anErrorForEveryRecordEndsTheRun() throws Exception {
         feed();
-        Files.writeString(session.instance.log.path(), "ERROR The order 7 has no amount.\n".repeat(20));
+        Files.writeString(session.instance.log.original(), "ERROR The order 7 has no amount.\n".repeat(20));
 
         assertEndsWith("neither wrote nor committed any record within 10 s. If it rejects the records");
         assertTrue(session.instance.describeLog().toString().contains("has no amount."));

@@ -29,6 +29,7 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.faults.wire.WireFaults;
@@ -58,6 +59,10 @@ final class OfflineSession {
 
     OfflineSession(Path directory, List<String> program, String... options) throws Exception {
         connection.options.bootstrapServer = "127.0.0.1:1"; // No test connects to this address.
+        List<String> words = new ArrayList<>(List.of(options));
+        words.add("--");
+        words.addAll(program);
+        new ProgramSecrets(connection.secrets).collect(words, Map.of());
         setup = parse(program, options).toSetup(Timeouts.DEFAULT, false, connection);
         directories = new AppDirectories(directory, directory.resolve("cluster"));
         history = new HistoryFile(directory, Families.CODEC, new Secrets());
@@ -127,6 +132,7 @@ final class OfflineSession {
     void close() throws Exception {
         instance.close();
         services.close();
+        connection.logs.close();
         history.close();
     }
 }

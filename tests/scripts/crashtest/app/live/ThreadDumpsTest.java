@@ -47,7 +47,8 @@ class ThreadDumpsTest {
             try (Socket client = server.accept()) {
                 client.getOutputStream().write(1);
                 TestCluster.await("the program to wait", () -> isIdle(program));
-                var threads = new ThreadDumps(new LogFile(log, ProgramSecrets.in(List.of(), Map.of()))).take(program);
+                var threads =
+                        new ThreadDumps(new LogFile(log, log, ProgramSecrets.in(List.of(), Map.of()))).take(program);
                 return new Waiters(threads, Wait.DEPENDENCY, Set.of()).line();
             } finally {
                 program.kill();

@@ -55,6 +55,31 @@ class UserCommandsTest {
     }
 
     @Test
+    void everyLogIsMaskedWhileTheRunContinues() throws Exception {
+        String print = "export TOKEN=Zebra-42-lamp; echo got $TOKEN";
+        String keepRunning = print + "; sleep 600";
+        session = new OfflineSession(
+                directory,
+                List.of("sh", "-c", keepRunning),
+                "--setup",
+                print,
+                "--companion",
+                keepRunning,
+                "--output-command",
+                print + "; echo got $TOKEN >&2");
+
+        session.services.start(session.instance.state);
+        session.instance.start();
+        session.newSink().read(List.of(session.instance));
+
+        for (String name : List.of("app-1.log", "setup.log", "companion-1.log", "sink-1.txt", "sink-errors.log")) {
+            Path log = directory.resolve(name);
+            TestCluster.await(name, () -> Files.size(log) > 0);
+            assertEquals("got ***\n", Files.readString(log), name);
+        }
+    }
+
+    @Test
     void aFailingOutputCommandEndsTheRun() throws Exception {
         session = new OfflineSession(directory, "--output-command", "false");
         SinkCommand sink = session.newSink();

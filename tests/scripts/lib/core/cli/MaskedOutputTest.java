@@ -38,7 +38,7 @@ class MaskedOutputTest {
                 URLEncoder.encode(PASSWORD, StandardCharsets.UTF_8));
         Secrets secrets = withPassword(PASSWORD);
         Path log = Files.write(directory.resolve("log"), spellings);
-        new LogMasker(secrets, List.of(), () -> false).mask(log);
+        MaskedLogsTest.mask(secrets, log);
 
         for (int i = 0; i < spellings.size(); i++) {
             String masked = secrets.hideInOwnText(spellings.get(i));

@@ -2,14 +2,9 @@ package scripts.lib.core.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -134,19 +129,5 @@ class SecretBoundariesTest {
         String json = "{\"message\": \"started\"}";
 
         assertEquals(json, secrets("--password=hunter2x").hideInJson(json));
-    }
-
-    @Test
-    void aFileWithoutASecretIsNotRewrittenAndNoCopyRemains(@TempDir Path directory) throws IOException {
-        Path log = Files.writeString(directory.resolve("app.log"), "started\n");
-        FileTime modified = FileTime.fromMillis(1_000_000_000_000L);
-        Files.setLastModifiedTime(log, modified);
-
-        new LogMasker(secrets("--password=hunter2x"), List.of(), () -> false).mask(log);
-
-        assertEquals(modified, Files.getLastModifiedTime(log));
-        try (var files = Files.list(directory)) {
-            assertEquals(List.of(log), files.toList());
-        }
     }
 }

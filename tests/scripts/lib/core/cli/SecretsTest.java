@@ -163,11 +163,7 @@ class SecretsTest {
         List<String> lines = List.of("-----BEGIN PRIVATE KEY-----", "first", "second", "-----END PRIVATE KEY-----");
         Path log = Files.write(directory.resolve("log"), lines);
 
-        new LogMasker(
-                        ProgramSecrets.in(List.of(), Map.of("IDENTITY", String.join(lineBreak, lines))),
-                        List.of(),
-                        () -> false)
-                .mask(log);
+        MaskedLogsTest.mask(ProgramSecrets.in(List.of(), Map.of("IDENTITY", String.join(lineBreak, lines))), log);
 
         assertEquals(List.of(lines.get(0), "***", "***", lines.get(3)), Files.readAllLines(log));
     }
@@ -184,11 +180,7 @@ class SecretsTest {
     void aLogLosesOnlyItsSecrets(@TempDir Path directory) throws Exception {
         Path log = Files.writeString(directory.resolve("log"), "in /home\r\n\u00ff hunter2\nend", ISO_8859_1);
 
-        new LogMasker(
-                        ProgramSecrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")),
-                        List.of(),
-                        () -> false)
-                .mask(log);
+        MaskedLogsTest.mask(ProgramSecrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")), log);
 
         assertEquals("in /home\r\n\u00ff ***\nend", Files.readString(log, ISO_8859_1));
     }

@@ -41,7 +41,6 @@ class ReportedStoredStepTest {
     }
 
     private void check(String pattern) throws Exception {
-        Files.createFile(directory.resolve("producer.log"));
         Files.createFile(directory.resolve("ledger.jsonl"));
         LabOptions options = new LabOptions();
         options.storedOptions.stored = Pattern.compile(pattern);
@@ -52,6 +51,7 @@ class ReportedStoredStepTest {
             Cli.Common common =
                     Connection.of("lab", ExperimentCluster.quiet(), event -> {}, List.of("-b", brokers.address()));
             new ReportedStoredStep(options, journal, common).check(common, folder, verdict);
+            common.logs.close();
         }
     }
 }

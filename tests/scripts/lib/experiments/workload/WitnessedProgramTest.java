@@ -34,12 +34,14 @@ class WitnessedProgramTest {
     @Test
     void givesUpOnASilentProgramAndStopsIt() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            WitnessedProgram program = start(brokers, directory, "sleep " + SLEEP_SECONDS);
+            FoundCluster cluster = clusterOf(brokers, directory);
+            WitnessedProgram program = start(cluster, directory, "sleep " + SLEEP_SECONDS);
             try {
                 assertFalse(assertTimeoutPreemptively(
                         Duration.ofMinutes(1), () -> program.awaitWhileRunning(Duration.ofMillis(200), () -> false)));
             } finally {
                 program.stop();
+                cluster.session.logs().close();
             }
 
             assertEquals(Optional.empty(), program.running().unexpectedExit());
@@ -51,12 +53,9 @@ class WitnessedProgramTest {
     void aProducerThatNeverWritesMakesTheRunIncomplete() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             var command = new ProgramCommand("--producer-command", "sleep 600");
-            var producer = new UserProducer(
-                    clusterOf(brokers, directory),
-                    command,
-                    "orders",
-                    directory.resolve("ledger"),
-                    directory.resolve("log"));
+            FoundCluster cluster = clusterOf(brokers, directory);
+            var producer =
+                    new UserProducer(cluster, command, "orders", directory.resolve("ledger"), directory.resolve("log"));
             try {
                 Cli.Exit exit = assertThrows(Cli.Exit.class, () -> producer.startWithin(Duration.ZERO));
 
@@ -65,6 +64,7 @@ class WitnessedProgramTest {
                 assertTrue(exit.getMessage().contains(expected), exit.getMessage());
             } finally {
                 producer.abort();
+                cluster.session.logs().close();
             }
         }
     }
@@ -90,9 +90,11 @@ class WitnessedProgramTest {
             Path directory = Path.of(args[0]);
             String line = "echo ${KAFKA_COMMAND_CONFIG-unset} $KAFKA_BOOTSTRAP";
             try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-                WitnessedProgram program = start(brokers, directory, line);
+                FoundCluster cluster = clusterOf(brokers, directory);
+                WitnessedProgram program = start(cluster, directory, line);
                 program.awaitWhileRunning(Duration.ofMinutes(1), () -> false);
                 program.stop();
+                cluster.session.logs().close();
             }
         }
     }
@@ -105,9 +107,7 @@ class WitnessedProgramTest {
         return new FoundCluster(settings, common, Messages.of("en", ExperimentCluster.MESSAGES));
     }
 
-    private static WitnessedProgram start(PlantedBrokers brokers, Path directory, String line) throws Exception {
-        FoundCluster cluster = clusterOf(brokers, directory);
-
+    private static WitnessedProgram start(FoundCluster cluster, Path directory, String line) throws Exception {
         var command = new ProgramCommand("--producer-command", line);
         var program = new WitnessedProgram(cluster, command, directory.resolve("ledger"), directory.resolve("log"));
         program.start(Map.of(), event -> {}, () -> {});

@@ -1,5 +1,5 @@
 // Generated for scripts/lib/steps/killnode/Access.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES OwnFiles.sources.java
 //FILES META-INF/BCRSA204.RSA=../all/BCRSA204.RSA
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/kafka/ClusterJudge.java
@@ -16,6 +16,8 @@
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
 //SOURCES ../lib/core/observer/QuorumRequests.java
+//SOURCES ../lib/core/os/ProcessStat.java
+//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/steps/killnode/Access.java

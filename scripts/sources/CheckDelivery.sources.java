@@ -1,6 +1,7 @@
 // Generated for scripts/CheckDelivery.java by './jbang format'. Do not edit.
 //SOURCES DeliveryCheck.sources.java
 //SOURCES ReportedStoredCheck.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java

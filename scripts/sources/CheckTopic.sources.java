@@ -1,5 +1,6 @@
 // Generated for scripts/CheckTopic.java by './jbang format'. Do not edit.
 //SOURCES TopicReader.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/stored/ResultWriter.java
 //SOURCES ../lib/checks/topic/KeyTable.java
 //SOURCES ../lib/checks/topic/TopicContents.java

@@ -15,10 +15,10 @@
 //SOURCES ../lib/core/cli/LogMasker.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Output.java
 //SOURCES ../lib/core/cli/ProgramSecrets.java
 //SOURCES ../lib/core/cli/Runner.java
+//SOURCES ../lib/core/cli/ScratchDirectory.java
 //SOURCES ../lib/core/cli/SecretPlaces.java
 //SOURCES ../lib/core/cli/SecretValue.java
 //SOURCES ../lib/core/cli/Secrets.java
@@ -26,7 +26,6 @@
 //SOURCES ../lib/core/cli/ShellWords.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
-//SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/connection/Clients.java
 //SOURCES ../lib/core/connection/ClusterChoice.java
 //SOURCES ../lib/core/connection/ClusterConnection.java
@@ -38,13 +37,6 @@
 //SOURCES ../lib/core/connection/NodeClient.java
 //SOURCES ../lib/core/kafka/NodeView.java
 //SOURCES ../lib/core/kafka/PortState.java
-//SOURCES ../lib/core/os/LocalProcess.java
-//SOURCES ../lib/core/os/OwnFiles.java
-//SOURCES ../lib/core/os/Platform.java
-//SOURCES ../lib/core/os/ProcessStat.java
-//SOURCES ../lib/core/os/RecordedProcess.java
-//SOURCES ../lib/core/os/RunLock.java
-//SOURCES ../lib/core/os/ScratchDirectory.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java
 //SOURCES ../lib/core/util/ExitCodes.java

@@ -207,6 +207,10 @@
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
 //SOURCES ../lib/core/os/LocalMachine.java
+//SOURCES ../lib/core/os/LocalProcess.java
+//SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessStat.java
+//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/experiments/engine/OwnRoles.java

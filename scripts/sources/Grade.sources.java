@@ -1,6 +1,7 @@
 // Generated for scripts/Grade.java by './jbang format'. Do not edit.
 //SOURCES Guesses.sources.java
 //SOURCES Verdict.sources.java
+//SOURCES OwnFiles.sources.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
 //FILES grade-messages.properties=../lib/teaching/grade/grade-messages.properties

@@ -4,6 +4,7 @@
 //FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
+//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/steps/killnode/RuntimeKind.java
 //SOURCES ../lib/teaching/grade/Guesses.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java

@@ -6,8 +6,8 @@
 //SOURCES ProcessingChecker.sources.java
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES ResilientConsumer.sources.java
-//SOURCES LogExplainer.sources.java
 //SOURCES LoadTest.sources.java
+//SOURCES LogExplainer.sources.java
 //FILES compose/compose.yaml=../../compose/compose.yaml
 //FILES compose/timeouts/default.env=../../compose/timeouts/default.env
 //FILES compose/timeouts/fast.env=../../compose/timeouts/fast.env

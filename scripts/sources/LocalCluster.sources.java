@@ -1,5 +1,5 @@
 // Generated for scripts/lib/cluster/embedded/LocalCluster.java by './jbang format'. Do not edit.
-//SOURCES Cli.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java

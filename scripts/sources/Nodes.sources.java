@@ -1,5 +1,6 @@
 // Generated for scripts/Nodes.java by './jbang format'. Do not edit.
 //SOURCES NodeControl.sources.java
+//SOURCES RunLock.sources.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/network/Link.java

@@ -1,5 +1,6 @@
 // Generated for scripts/lib/checks/processing/ProcessingChecker.java by './jbang format'. Do not edit.
 //SOURCES TopicReader.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/processing/CommitAdvances.java
 //SOURCES ../lib/checks/processing/GroupLedger.java
 //SOURCES ../lib/checks/processing/LedgerFile.java

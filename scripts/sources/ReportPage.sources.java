@@ -1,6 +1,7 @@
 // Generated for scripts/lib/analysis/report/ReportPage.java by './jbang format'. Do not edit.
 //SOURCES OutageAnalysis.sources.java
 //SOURCES Verdict.sources.java
+//SOURCES OwnFiles.sources.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties

@@ -2,6 +2,7 @@
 //SOURCES DeliveryCheck.sources.java
 //SOURCES WitnessProxy.sources.java
 //SOURCES ReportedStoredCheck.sources.java
+//SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/JoinedLedgers.java
@@ -22,6 +23,7 @@
 //SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
+//SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/util/Await.java

@@ -36,6 +36,7 @@
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
+//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/OutputQueue.java
 //SOURCES ../lib/core/events/AckEvent.java
 //SOURCES ../lib/core/events/Event.java
@@ -43,6 +44,9 @@
 //SOURCES ../lib/core/events/ProducerEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/os/LocalPorts.java
+//SOURCES ../lib/core/os/LocalProcess.java
+//SOURCES ../lib/core/os/ProcessStat.java
+//SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scripts.lib.core.connection.Failures;
-import scripts.lib.core.os.ScratchDirectory;
 import scripts.lib.core.util.Daemons;
+import scripts.lib.core.util.ExitCodes;
 
 /**
  * Captures the output of the user's programs, so that only masked text ever reaches the run directory.
@@ -51,7 +51,7 @@ public final class CapturedLogs {
     public synchronized CapturedLog open(Path file) {
         try {
             if (originals == null) {
-                originals = ScratchDirectory.create(output.spec.name());
+                originals = ScratchDirectory.create();
                 copier = Executors.newSingleThreadScheduledExecutor(Daemons.named("masking"));
                 copier.scheduleWithFixedDelay(
                         () -> growing.forEach(this::catchUp), 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -66,7 +66,8 @@ public final class CapturedLogs {
             }
             return logs.get(key);
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.FAILED, "Cannot capture the output for " + file + ": " + Failures.reason(e) + ".");
+            throw new ExitCodes.Exit(
+                    ExitCodes.FAILED, "Cannot capture the output for " + file + ": " + Failures.reason(e) + ".");
         }
     }
 

@@ -1,4 +1,4 @@
-package scripts.lib.core.os;
+package scripts.lib.core.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,7 +16,7 @@ class ScratchDirectoryTest {
     @Test
     void onlyItsOwnerCanReadItAndClosingDeletesIt() throws Exception {
         Path path;
-        try (ScratchDirectory scratch = ScratchDirectory.create("test")) {
+        try (ScratchDirectory scratch = ScratchDirectory.create()) {
             path = Path.of(scratch.toString());
 
             assertEquals("rwx------", permissionsOf(path));
@@ -33,12 +33,12 @@ class ScratchDirectoryTest {
     @Test
     void theNextCommandDeletesItOnlyIfItsOwnCommandHasDied(@TempDir Path directory) throws Exception {
         Path note = directory.resolve("note");
-        try (ScratchDirectory running = ScratchDirectory.create("test")) {
+        try (ScratchDirectory running = ScratchDirectory.create()) {
             Path inUse = running.newFile("log");
             TestCluster.Child dying = TestCluster.child(Map.of(), DyingCommand.class, note.toString());
             assertEquals(0, dying.awaitExit(), dying.text());
 
-            ScratchDirectory.create("test").close();
+            ScratchDirectory.create().close();
 
             assertFalse(Files.exists(Path.of(Files.readString(note))));
             assertTrue(Files.exists(inUse));
@@ -51,8 +51,7 @@ class ScratchDirectoryTest {
 
         public static void main(String... args) throws Exception {
             Files.writeString(
-                    Path.of(args[0]),
-                    ScratchDirectory.create("test").newFile("log").toString());
+                    Path.of(args[0]), ScratchDirectory.create().newFile("log").toString());
             Runtime.getRuntime().halt(0);
         }
     }

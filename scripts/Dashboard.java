@@ -28,6 +28,7 @@ import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.runtime.NodeControl;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.connection.Clients;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.options.cluster.NodesFolder;
@@ -98,6 +99,7 @@ public class Dashboard implements Callable<Integer> {
         if (inputs.isEmpty()) common.requireReachable();
         List<ReportRun> runs =
                 inputs.isEmpty() ? List.of(new ReportRun("live")) : RunInputs.open(inputs, RunInputs.Reading.FOLLOWED);
+        runs.get(0).isPublic = inputs.isEmpty();
         cluster = new LiveCluster(runs.get(0));
         return ReportServer.serve(runs, port, common, () -> {
             watch("cluster", Duration.ofSeconds(1), () -> watchCluster(runs.get(0)));
@@ -105,7 +107,7 @@ public class Dashboard implements Callable<Integer> {
             watch(
                     "topics",
                     Duration.ofMillis(500),
-                    () -> cluster.watchTopics(connect("topics", event -> {}).clients()));
+                    () -> cluster.watchTopics(clientsFor(runs.get(0), connect("topics", event -> {}))));
         });
     }
 
@@ -125,7 +127,7 @@ public class Dashboard implements Callable<Integer> {
         connection.events = common.events;
 
         var settings = new WatchSettings(Set.of(), false, METADATA_INTERVAL, false);
-        var watcher = new Watcher(connection::clients, settings);
+        var watcher = new Watcher(() -> clientsFor(run, connection), settings);
         watcher.watchUntil(() -> false, new IsrEvents(connection::emit) {
             @Override
             public void onQuorum(QuorumSample quorum) {
@@ -151,6 +153,15 @@ public class Dashboard implements Callable<Integer> {
             if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
             Thread.sleep(300);
         }
+    }
+
+    /** A cluster that starts later may need credentials, so every connection can make the run private. */
+    private static Clients clientsFor(ReportRun run, Cli.Common connection) {
+        Clients clients = connection.clients();
+        if (!clients.protocol().equalsIgnoreCase("PLAINTEXT")) {
+            run.isPublic = false;
+        }
+        return clients;
     }
 
     /** Unless the user chose the brokers, a watch finds them itself, because the cluster may start later. */

@@ -7,6 +7,7 @@
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
+//SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/analysis/report/ReportServer.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
@@ -17,5 +18,6 @@
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/LeaderEvent.java
 //SOURCES ../lib/core/events/PageEvent.java
+//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/options/cluster/NodesFolder.java
 //SOURCES ../lib/steps/watchisr/IsrEvents.java

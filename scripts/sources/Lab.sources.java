@@ -24,6 +24,7 @@
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
+//SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java

@@ -2,7 +2,9 @@
 //SOURCES Families.sources.java
 //SOURCES MergeLatency.sources.java
 //SOURCES ../lib/analysis/report/LivePage.java
+//SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/analysis/report/ReportServer.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/events/PageEvent.java
+//SOURCES ../lib/core/os/TcpSockets.java

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +36,7 @@ public final class LivePage implements Closeable {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
     private final List<ReportRun> runs;
+    private final PageAccess access;
     private final HttpServer server;
     private final Thread poll;
     private final AtomicInteger readers = new AtomicInteger();
@@ -58,7 +60,12 @@ public final class LivePage implements Closeable {
 
     /** Throws an Exit when the port is taken or is not a port. @param option by which the user names another */
     public LivePage(List<ReportRun> runs, int port, String option) throws IOException {
+        this(runs, port, option, PageAccess.ofThisSystem());
+    }
+
+    LivePage(List<ReportRun> runs, int port, String option, PageAccess access) throws IOException {
         this.runs = runs;
+        this.access = access;
         server = bind(port, option);
         server.createContext("/", this::answer);
         server.setExecutor(Executors.newCachedThreadPool(Daemons.named("page")));
@@ -81,7 +88,7 @@ public final class LivePage implements Closeable {
     }
 
     public String address() {
-        return "http://127.0.0.1:" + port() + "/";
+        return "http://127.0.0.1:" + port() + access.rootPath();
     }
 
     private int port() {
@@ -199,12 +206,20 @@ public final class LivePage implements Closeable {
         try (exchange) {
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+            exchange.getResponseHeaders().set("Referrer-Policy", "no-referrer");
             // A foreign page whose host name resolves to 127.0.0.1 still sends that name.
             if (!isOurName(String.valueOf(exchange.getRequestHeaders().getFirst("Host")), port())) {
                 text(exchange, 403, "The Host header doesn't match this server. Open the URL shown in the terminal.");
                 return;
             }
-            switch (exchange.getRequestURI().getPath()) {
+
+            Optional<String> path = access.admit(exchange, runs);
+            if (path.isEmpty()) {
+                text(exchange, 403, access.refusal());
+                return;
+            }
+
+            switch (path.get()) {
                 case "/" -> get(exchange, this::page);
                 case "/data" -> get(exchange, this::data);
                 case "/changes" -> get(exchange, this::changes);

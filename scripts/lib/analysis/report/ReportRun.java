@@ -55,6 +55,8 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     private Set<String> own;
     /** Another source of events, or null. */
     public InputStream stdin;
+    /** This is true if the run shows only a cluster that any account on this machine could query too. */
+    public volatile boolean isPublic;
 
     private long damagedLines;
     private long foreignLines;

@@ -141,7 +141,12 @@ public final class TcpSockets {
 
     /** Returns false if the client is another user's, or is in another network namespace or on another machine. */
     public static boolean isFromOwnAccount(Socket accepted) {
-        Set<SocketAddress> ends = Set.of(accepted.getLocalSocketAddress(), accepted.getRemoteSocketAddress());
+        return isFromOwnAccount(accepted.getLocalSocketAddress(), accepted.getRemoteSocketAddress());
+    }
+
+    /** Does the same for a server that knows only the two ends of an accepted connection. */
+    public static boolean isFromOwnAccount(SocketAddress server, SocketAddress client) {
+        Set<SocketAddress> ends = Set.of(server, client);
         Map<SocketAddress, String> accountByEnd = new HashMap<>();
         for (TcpSocket socket : inNetworkOf(ProcessHandle.current().pid())) {
             if (ends.contains(socket.local) && ends.contains(socket.remote)) {

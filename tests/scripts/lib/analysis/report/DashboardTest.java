@@ -86,7 +86,8 @@ public class DashboardTest {
         URI uri = URI.create(address);
         try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
             socket.getOutputStream()
-                    .write((method + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
+                    .write((method + " " + uri.getPath() + path.substring(1) + " HTTP/1.1\r\nHost: " + host
+                                    + "\r\nConnection: close\r\n\r\n")
                             .getBytes(StandardCharsets.US_ASCII));
             return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
         }
@@ -94,8 +95,8 @@ public class DashboardTest {
 
     @Test
     void itAnswersOnlyOnLoopbackUnderItsOwnName() throws Exception {
-        String address = serve(folder.resolve("e.jsonl"), 0).address(),
-                port = address.replaceAll("\\D+$", "").replaceAll(".*:", "");
+        String address = serve(folder.resolve("e.jsonl"), 0).address();
+        String port = String.valueOf(URI.create(address).getPort());
         assertEquals("127.0.0.1", URI.create(address).getHost());
         for (String host : List.of("127.0.0.1:" + port, "localhost:" + port))
             assertTrue(status(address, "GET", "/", host).contains(" 200 "), host);

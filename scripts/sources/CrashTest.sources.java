@@ -13,6 +13,7 @@
 //SOURCES ../crashtest/app/container/ContainerLauncher.java
 //SOURCES ../crashtest/app/container/DockerRun.java
 //SOURCES ../crashtest/app/container/EngineClient.java
+//SOURCES ../crashtest/app/container/NetworkMembers.java
 //SOURCES ../crashtest/app/live/AppCommand.java
 //SOURCES ../crashtest/app/live/AppConfiguration.java
 //SOURCES ../crashtest/app/live/AppDiagnosis.java

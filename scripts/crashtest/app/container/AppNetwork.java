@@ -26,8 +26,12 @@ public record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
     /** Docker Desktop forwards the connections to this name to the loopback interface of its host. */
     private static final String DESKTOP_HOST = "host.docker.internal";
 
-    /** Throws {@link Cli.Exit} if a container in this network couldn't reach the proxies. */
-    static AppNetwork find(EngineClient engine, Optional<String> option) {
+    /**
+     * Throws {@link Cli.Exit} if a container in this network couldn't reach the proxies.
+     *
+     * @param members the only containers in a bridge network that may use the proxies
+     */
+    static AppNetwork find(EngineClient engine, Optional<String> option, NetworkMembers members) {
         Info info = engine.ask(client -> client.infoCmd().exec());
         requireOnThisMachine(engine.address());
 
@@ -56,7 +60,7 @@ public record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
                         Cli.USAGE,
                         "'" + name + "' isn't a bridge network on this machine, so the container couldn't reach"
                                 + " crash-test's proxies. Choose one from 'docker network ls', or remove --network."));
-        return new AppNetwork(name, access, true);
+        return new AppNetwork(name, access.onlyFor(members::contains), true);
     }
 
     public boolean isHost() {

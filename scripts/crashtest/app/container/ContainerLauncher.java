@@ -27,13 +27,14 @@ public final class ContainerLauncher {
     public final AppNetwork network;
 
     private final EngineClient engine = new EngineClient();
+    final NetworkMembers members = new NetworkMembers(engine);
 
     /** Throws {@link Cli.Exit} if the engine is unreachable, or lacks the image or the network. */
     public ContainerLauncher(DockerRun command) {
         this.command = command;
         Cli.require(Platform.hasPosixShell(), "crash-test can't run a container on Windows. Run it in WSL.");
 
-        network = AppNetwork.find(engine, command.value("--network", "--net"));
+        network = AppNetwork.find(engine, command.value("--network", "--net"), members);
         Cli.require(
                 engine.hasImage(command.image()),
                 "The Docker engine has no image '" + command.image() + "'. Build it, or run 'docker pull "
@@ -71,6 +72,7 @@ public final class ContainerLauncher {
                 .forEach(name -> options.add("--env=" + name));
 
         String id = create(command.toCreateCommand(options, expand), environment, launch);
+        members.add(id);
         return new Container(engine, id, network, launch.log());
     }
 

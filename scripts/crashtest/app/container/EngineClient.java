@@ -51,6 +51,10 @@ final class EngineClient {
         return ask(client -> docker.inspect(containerId)).path("State");
     }
 
+    Optional<JsonNode> inspectIfPresent(String containerId) {
+        return askIfPossible(client -> docker.inspect(containerId));
+    }
+
     /** Returns the IDs of the containers with this label, whether or not they are running. */
     List<String> findByLabel(String label) {
         return ask(client -> docker.inspectAll(label)).stream()

@@ -33,4 +33,9 @@ public record ProxyAccess(InetAddress bindAddress, String host, Predicate<InetAd
                         .shiftRight(hostBits)
                         .equals(subnet));
     }
+
+    /** Narrows the access to these clients, and to this machine's processes, which can reach the server anyway. */
+    public ProxyAccess onlyFor(Predicate<InetAddress> clients) {
+        return new ProxyAccess(bindAddress, host, admits.and(clients.or(bindAddress::equals)));
+    }
 }

@@ -35,6 +35,7 @@ public final class LocalNode {
     public final Path data;
     public final Path settings;
     public final Path log;
+    public final Path previousLog;
     /** Has what a power cut took from the disk, until the node starts again. */
     public final Path powerCut;
 
@@ -47,6 +48,7 @@ public final class LocalNode {
         data = folder.resolve("data");
         settings = folder.resolve("server.properties");
         log = folder.resolve("server.log");
+        previousLog = folder.resolve("server.log.1");
         powerCut = folder.resolve("power-cut");
     }
 
@@ -111,7 +113,7 @@ public final class LocalNode {
         OwnFiles.delete(deletedData());
         OwnFiles.makeFolders(data);
         if (Files.exists(log, LinkOption.NOFOLLOW_LINKS)) {
-            OperatingSystem.rename(log, folder.resolve("server.log.1"));
+            OperatingSystem.rename(log, previousLog);
         }
         OwnFiles.replaceSecret(settings, properties); // it may have passwords
     }

@@ -220,6 +220,24 @@ public abstract class ExperimentCluster {
         return List.of();
     }
 
+    /** Passes on the lines of all nodes' logs, with a heading before each log. */
+    public void readLogs(LineSink sink) throws Exception {
+        for (int node : roles.nodes()) {
+            sink.accept(logHeading("node " + node));
+            for (String line : log(node)) {
+                sink.accept(line);
+            }
+        }
+    }
+
+    static String logHeading(String name) {
+        return "==> " + name + " <==";
+    }
+
+    public interface LineSink {
+        void accept(String line) throws IOException;
+    }
+
     /** Returns what one would type for what a node's log says of the others. */
     public String explainCommand(String node) {
         return "cluster logs " + node + " --explain";

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.nio.file.Files;
 import java.util.*;
@@ -267,6 +268,28 @@ public class ProcessCluster extends ExperimentCluster {
     @Override
     public List<String> log(int node) throws Exception {
         return Files.readAllLines(local().node(node).log);
+    }
+
+    /** A node that was restarted has a second log, which covers the time before its fault. */
+    @Override
+    public void readLogs(LineSink sink) throws IOException {
+        for (LocalNode node : local().nodes()) {
+            for (Path log : List.of(node.previousLog, node.log)) {
+                if (Files.exists(log)) {
+                    sink.accept(logHeading(node.name + "/" + log.getFileName()));
+                    readLines(log, sink);
+                }
+            }
+        }
+    }
+
+    /** This reader accepts invalid bytes, because a killed node may have written half a character. */
+    private static void readLines(Path log, LineSink sink) throws IOException {
+        try (var lines = new BufferedReader(new FileReader(log.toFile(), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                sink.accept(line);
+            }
+        }
     }
 
     @Override

@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import scripts.lib.analysis.report.ReportPage;
 import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.os.ChecksumFile;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
@@ -32,6 +34,9 @@ public final class LabFolder implements Closeable {
      * @param results the files that are written at the end
      */
     public record Contents(List<String> logs, List<String> results) {}
+
+    /** A command must list this file in its {@link Contents} if its verdict can need the cluster's data. */
+    public static final String NODE_LOGS = "nodes.log";
 
     /** What the folder's mark says that it is. */
     private static final String RUN = "a run";
@@ -160,6 +165,13 @@ public final class LabFolder implements Closeable {
 
     private static boolean isFileOrLink(Path path) {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Copies the nodes' logs without their secrets. */
+    public void writeNodeLogs(ExperimentCluster cluster, Secrets secrets) throws Exception {
+        try (Writer out = Files.newBufferedWriter(file(NODE_LOGS), StandardOpenOption.CREATE_NEW)) {
+            cluster.readLogs(line -> out.write(secrets.hide(line) + "\n"));
+        }
     }
 
     /** Notes the checksums of all files, after which nothing of the run changes any more. */

@@ -295,7 +295,11 @@ public abstract class RecordedRun implements Experiment {
             return;
         }
         if (!isClusterLeft()) {
-            cluster.end(verdict().needsClusterData(code));
+            boolean isEvidence = verdict().needsClusterData(code);
+            if (isEvidence) {
+                copyNodeLogs();
+            }
+            cluster.end(isEvidence);
             return;
         }
 
@@ -305,6 +309,16 @@ public abstract class RecordedRun implements Experiment {
         } catch (Exception e) {
             common.say("%s", Cli.reason(e));
             rig.faults().nameBroken();
+        }
+    }
+
+    /** The next run deletes the nodes' own logs. The cluster must stop even if the copy fails. */
+    private void copyNodeLogs() {
+        try {
+            folder.writeNodeLogs(cluster, common.secrets);
+            common.say("%s", journal.text("ended.node-logs", folder.file(LabFolder.NODE_LOGS)));
+        } catch (Exception e) {
+            common.say("%s", journal.text("ended.not-written", LabFolder.NODE_LOGS, folder, Cli.reason(e)));
         }
     }
 

@@ -60,7 +60,8 @@ public final class LabRun extends RecordedRun {
                     LabTransactions.LEDGER,
                     "perf.hlog",
                     "producer.log",
-                    "consumers.log"),
+                    "consumers.log",
+                    LabFolder.NODE_LOGS),
             List.of("notebook.md", "notebook.ipynb"));
 
     private static final String LOAD = LabLoadTest.TOPIC;

@@ -38,8 +38,8 @@ class OursOutputTest {
 
     @Test
     void labWritesIntoNoFolderWithFilesOfOthers() throws Exception {
-        for (String name :
-                List.of("events.jsonl", "perf.hlog", "verdict.json", "notebook.md", "report.html", "ledger.jsonl"))
+        for (String name : List.of(
+                "events.jsonl", "perf.hlog", "verdict.json", "notebook.md", "report.html", "ledger.jsonl", "nodes.log"))
             for (boolean link : new boolean[] {false, true}) {
                 Path out = Files.createDirectories(temp.resolve("out-" + name + link)),
                         theirs = OursTest.file(temp.resolve("theirs"), "theirs");

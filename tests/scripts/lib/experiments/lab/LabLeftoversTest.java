@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -24,6 +26,8 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.os.ChecksumFile;
 import scripts.lib.experiments.engine.LabAlarm;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -95,6 +99,56 @@ class LabLeftoversTest {
         survivor.explain();
         assertEquals(List.of("11:00:05.000 Node 2 became the active controller, epoch 8."), said);
         assertEquals("docker logs kafka01 | cluster logs - --explain", journal.steps.get(0).command);
+    }
+
+    @Test
+    void theRunDirectoryGetsTheNodesLogsWithoutTheirSecrets() throws Exception {
+        for (int id : NodeSpec.IDS) {
+            LocalNode node = new LocalCluster(home).node(id);
+            node.prepare("");
+            Files.writeString(node.log, "started " + id + "\n");
+        }
+        LocalNode restarted = new LocalCluster(home).node(1);
+        restarted.prepare("");
+        Files.writeString(restarted.log, "rejected Tr0ub4dor-3x\n");
+        Secrets secrets = new SecretCommand().secretsIn("ssl.key.password=Tr0ub4dor-3x");
+        Path run = Files.createDirectory(home.resolve("run"));
+        LabFolder folder = new LabFolder(run, LabRun.FILES);
+
+        folder.writeNodeLogs(new ProcessCluster(settings(), Set.of(), quiet(), EN), secrets);
+        folder.writeSums();
+
+        assertEquals(
+                List.of(
+                        "==> kafka01/server.log.1 <==",
+                        "started 1",
+                        "==> kafka01/server.log <==",
+                        "rejected " + Secrets.MASK,
+                        "==> kafka02/server.log <==",
+                        "started 2",
+                        "==> kafka03/server.log <==",
+                        "started 3"),
+                Files.readAllLines(run.resolve("nodes.log")));
+        assertEquals(Set.of("nodes.log"), ChecksumFile.read(run).keySet());
+    }
+
+    @CommandLine.Command(name = "secret")
+    static final class SecretCommand implements Callable<Integer> {
+        @CommandLine.Parameters
+        String setting;
+
+        @CommandLine.Mixin
+        Cli.Common common = new Cli.Common();
+
+        Secrets secretsIn(String argument) {
+            assertEquals(0, common.run(this, ExperimentCluster.quiet(), ExperimentCluster.quiet(), argument));
+            return common.secrets;
+        }
+
+        @Override
+        public Integer call() {
+            return 0;
+        }
     }
 
     /** Is a lab that begins in a folder, and goes on until it is killed. */

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: be0ef0cb
+// The formatter notices an edit by this checksum: 466c5576
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -178,7 +178,12 @@ public class WatchIsr implements Callable<Integer> {
                             + ". Check --topic.");
         }
         if (until == Until.IN_SYNC) {
-            report.sayWhatWasChecked(last, watcher.mayHideTopics(last));
+            boolean mayHideTopics = watcher.mayHideTopics();
+            if (mayHideTopics && topics.isEmpty() && watcher.hidesTopics(last)) {
+                String fix = "Grant the principal DESCRIBE on all topics, or choose some with --topic.";
+                throw new Exit(INCOMPLETE, "Cannot tell whether the topics that ACLs hide are in sync. " + fix);
+            }
+            report.sayWhatWasChecked(last, mayHideTopics);
         }
         return OK;
     }
@@ -967,22 +972,24 @@ public class WatchIsr implements Callable<Integer> {
             listener.onSnapshot(now);
         }
 
-        /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
-        public boolean mayHideTopics(Snapshot now) throws ExecutionException, InterruptedException {
+        public boolean mayHideTopics() throws InterruptedException {
             Clients clients = connection.get();
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
-                if (now.total().partitions() > 0) {
-                    var config = ClusterNodes.settings(
-                            client.admin(), client.contact().node().id(), clients.timeoutMs());
-                    return !"".equals(config.get("authorizer.class.name"));
-                }
-                return ClusterNodes.topicsOnDisk(client.admin(), now.brokers()).stream()
-                        .anyMatch(topic -> settings.includesInternal() || !Topic.isInternal(topic));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof AuthorizationException) {
-                    return true;
-                }
-                throw e;
+                int broker = client.contact().node().id();
+                var config = ClusterNodes.settings(client.admin(), broker, clients.timeoutMs());
+                return !"".equals(config.get("authorizer.class.name"));
+            }
+        }
+
+        /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
+        public boolean hidesTopics(Snapshot now) throws InterruptedException {
+            try (ConnectedAdmin client = ConnectedAdmin.open(connection.get())) {
+                Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), now.brokers());
+                unseen.removeAll(now.topics().keySet());
+                unseen.removeIf(topic -> Topic.isInternal(topic) && !settings.includesInternal());
+                return ClusterNodes.isAnyHidden(client.admin(), unseen);
+            } catch (ExecutionException logDirsUnavailable) {
+                return now.topics().isEmpty();
             }
         }
 
@@ -1589,7 +1596,6 @@ public class WatchIsr implements Callable<Integer> {
             reportedRecoveries = now.recoveries();
         }
 
-        /** If all topics are hidden, success would invite a script to take down the next node. */
         void sayWhatWasChecked(Snapshot now, boolean mayHideTopics) {
             int partitions = now.total().partitions();
             if (partitions > 0) {
@@ -1597,9 +1603,6 @@ public class WatchIsr implements Callable<Integer> {
                         + Phrases.countOf(partitions, "partition");
                 String limit = " Only topics that the principal is authorized to see are included.";
                 output.say("Checked %s.%s", scope, mayHideTopics ? limit : "");
-            } else if (mayHideTopics) {
-                String reason = "because the principal can't see any topics. Grant it DESCRIBE on the topics.";
-                throw new Exit(FAILED, "Cannot tell whether the replicas are in sync, " + reason);
             }
         }
 
@@ -3054,6 +3057,20 @@ public class WatchIsr implements Callable<Integer> {
                     .collect(toCollection(TreeSet::new));
         }
 
+        /** Returns true if the principal may not describe one of these topics. A deleted topic doesn't count. */
+        public static boolean isAnyHidden(Admin admin, Set<String> topics) throws InterruptedException {
+            for (var topic : admin.describeTopics(topics).topicNameValues().values()) {
+                try {
+                    topic.get();
+                } catch (ExecutionException e) {
+                    if (e.getCause() instanceof AuthorizationException) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+
         public static List<Integer> ids(Collection<Node> nodes) {
             return nodes.stream().map(Node::id).toList();
         }
@@ -3925,6 +3942,7 @@ public class WatchIsr implements Callable<Integer> {
     public static final int USAGE = 2;
     public static final int UNREACHABLE = 10;
     public static final int REFUSED = 12;
+    public static final int INCOMPLETE = 14;
     public static final int MISSED = 15;
     public static final int INTERRUPTED = 130;
 

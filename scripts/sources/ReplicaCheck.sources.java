@@ -24,6 +24,7 @@
 //SOURCES ../lib/cluster/runtime/LabContainers.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/util/Checksum.java

@@ -104,9 +104,9 @@ class KafkaVersionsTest {
                     + " included.\n";
             assertInSync(seen, until);
             brokers.hidesTopics = true;
-            String hidden =
-                    "1 Cannot tell whether the replicas are in sync, because the principal can't see any topics. Grant"
-                            + " it DESCRIBE on the topics.\n";
+            brokers.deniedTopics = Set.of("t");
+            String hidden = "14 Cannot tell whether the topics that ACLs hide are in sync. Grant the principal DESCRIBE"
+                    + " on all topics, or choose some with --topic.\n";
             assertInSync(hidden, until);
             brokers.storedTopic = Optional.empty();
             assertInSync(hidden, until);

@@ -39,6 +39,11 @@ public class ReplicaCheck {
                         (double) i / partitions.size(), partitions.get(i).task().partition());
                 compare(partitions.get(i), source);
             }
+
+            // A finding already rules out a PASS, and its broker may not respond.
+            if (topics.isEmpty() && verdict.findings().isEmpty() && query.hidesTopicsBesides(partitions)) {
+                verdict.addHiddenTopics();
+            }
         } finally {
             screen.close();
         }

@@ -9,6 +9,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.KafkaSettings;
+import scripts.lib.core.kafka.ClusterNodes;
 
 /** Asks the cluster which replicas there are to compare, and up to where. */
 public final class ReplicaQuery {
@@ -56,6 +57,20 @@ public final class ReplicaQuery {
             }
         }
         return partitions;
+    }
+
+    /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
+    boolean hidesTopicsBesides(List<Partition> visible) throws InterruptedException {
+        try {
+            List<Integer> brokers =
+                    ClusterNodes.ids(admin.describeCluster().nodes().get());
+            Set<String> unseen = ClusterNodes.topicsOnDisk(admin, brokers);
+            visible.forEach(each -> unseen.remove(each.range().partition().topic()));
+            return ClusterNodes.isAnyHidden(admin, unseen);
+        } catch (ExecutionException logDirsUnavailable) {
+            // Hosted services don't let their users describe the log directories.
+            return false;
+        }
     }
 
     /** Returns which nodes are in the ISR by now; empty if the topic was deleted since, or made again. */

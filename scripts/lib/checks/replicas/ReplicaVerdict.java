@@ -25,6 +25,9 @@ public final class ReplicaVerdict {
     private static final String REPAIR_ADVICE =
             "To repair a replica, first move the leadership to another node. Then stop the replica's node, delete the"
                     + " partition's directory, and restart the node. The node will copy the partition from the leader.";
+    private static final String HIDDEN_TOPICS =
+            "The check skipped the topics that ACLs hide. Grant the principal DESCRIBE on all topics, or choose some"
+                    + " with --topic.";
 
     private final List<ReplicaFinding> findings = new ArrayList<>();
     private int partitions;
@@ -32,6 +35,7 @@ public final class ReplicaVerdict {
     private int replicas;
     private int same;
     private long bytes;
+    private boolean hasHiddenTopics;
 
     /** Adds a partition. @param read bytes */
     void add(ReplicaQuery.Partition partition, List<ReplicaFinding> found, long read) {
@@ -44,6 +48,10 @@ public final class ReplicaVerdict {
         }
         findings.addAll(found);
         bytes += read;
+    }
+
+    void addHiddenTopics() {
+        hasHiddenTopics = true;
     }
 
     public List<ReplicaFinding> findings() {
@@ -63,7 +71,7 @@ public final class ReplicaVerdict {
     }
 
     private Result result() {
-        return Result.of(isDamaged(), findings.isEmpty() && unknown == 0 && replicas > 0);
+        return Result.of(isDamaged(), findings.isEmpty() && unknown == 0 && replicas > 0 && !hasHiddenTopics);
     }
 
     public String verdict() {
@@ -125,6 +133,9 @@ public final class ReplicaVerdict {
         if (unknown > 0) {
             details.add("The check skipped " + Quantity.of(unknown, "partition") + " without a leader.");
         }
+        if (hasHiddenTopics) {
+            details.add(HIDDEN_TOPICS);
+        }
         if (isDamaged()) {
             details.add(REPAIR_ADVICE);
         }
@@ -145,6 +156,6 @@ public final class ReplicaVerdict {
                 bytes / 1e6);
         String unasked =
                 unknown == 0 ? "" : "; the check skipped " + Quantity.plain(unknown, "partition") + " without a leader";
-        return counts + unasked + ".";
+        return counts + unasked + "." + (hasHiddenTopics ? " " + HIDDEN_TOPICS : "");
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.utils.Utils;
 
@@ -50,6 +51,20 @@ public final class ClusterNodes {
                 .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
                 .map(partition -> partition.topic())
                 .collect(toCollection(TreeSet::new));
+    }
+
+    /** Returns true if the principal may not describe one of these topics. A deleted topic doesn't count. */
+    public static boolean isAnyHidden(Admin admin, Set<String> topics) throws InterruptedException {
+        for (var topic : admin.describeTopics(topics).topicNameValues().values()) {
+            try {
+                topic.get();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof AuthorizationException) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     public static List<Integer> ids(Collection<Node> nodes) {

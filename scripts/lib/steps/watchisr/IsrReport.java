@@ -1,7 +1,5 @@
 package scripts.lib.steps.watchisr;
 
-import static scripts.lib.core.util.ExitCodes.FAILED;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,7 +8,6 @@ import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.kafka.AffectedPartition;
-import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.core.util.Phrases;
 
 /** Prints the whole state for each change. A terminal shows only the news, above a view of the state. */
@@ -118,7 +115,6 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
         reportedRecoveries = now.recoveries();
     }
 
-    /** If all topics are hidden, success would invite a script to take down the next node. */
     void sayWhatWasChecked(Snapshot now, boolean mayHideTopics) {
         int partitions = now.total().partitions();
         if (partitions > 0) {
@@ -126,9 +122,6 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
                     Phrases.countOf(now.topics().size(), "topic") + " with " + Phrases.countOf(partitions, "partition");
             String limit = " Only topics that the principal is authorized to see are included.";
             output.say("Checked %s.%s", scope, mayHideTopics ? limit : "");
-        } else if (mayHideTopics) {
-            String reason = "because the principal can't see any topics. Grant it DESCRIBE on the topics.";
-            throw new Exit(FAILED, "Cannot tell whether the replicas are in sync, " + reason);
         }
     }
 

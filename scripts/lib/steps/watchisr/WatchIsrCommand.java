@@ -1,6 +1,7 @@
 package scripts.lib.steps.watchisr;
 
 import static scripts.lib.core.util.ExitCodes.FAILED;
+import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
 import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
 import static scripts.lib.core.util.ExitCodes.OK;
 
@@ -137,7 +138,12 @@ public class WatchIsrCommand implements Callable<Integer> {
                             + ". Check --topic.");
         }
         if (until == Until.IN_SYNC) {
-            report.sayWhatWasChecked(last, watcher.mayHideTopics(last));
+            boolean mayHideTopics = watcher.mayHideTopics();
+            if (mayHideTopics && topics.isEmpty() && watcher.hidesTopics(last)) {
+                String fix = "Grant the principal DESCRIBE on all topics, or choose some with --topic.";
+                throw new Exit(INCOMPLETE, "Cannot tell whether the topics that ACLs hide are in sync. " + fix);
+            }
+            report.sayWhatWasChecked(last, mayHideTopics);
         }
         return OK;
     }

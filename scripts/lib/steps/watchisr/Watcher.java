@@ -11,7 +11,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.internals.Topic;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
@@ -209,22 +208,24 @@ public final class Watcher {
         listener.onSnapshot(now);
     }
 
-    /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
-    public boolean mayHideTopics(Snapshot now) throws ExecutionException, InterruptedException {
+    public boolean mayHideTopics() throws InterruptedException {
         Clients clients = connection.get();
         try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
-            if (now.total().partitions() > 0) {
-                var config = ClusterNodes.settings(
-                        client.admin(), client.contact().node().id(), clients.timeoutMs());
-                return !"".equals(config.get("authorizer.class.name"));
-            }
-            return ClusterNodes.topicsOnDisk(client.admin(), now.brokers()).stream()
-                    .anyMatch(topic -> settings.includesInternal() || !Topic.isInternal(topic));
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof AuthorizationException) {
-                return true;
-            }
-            throw e;
+            int broker = client.contact().node().id();
+            var config = ClusterNodes.settings(client.admin(), broker, clients.timeoutMs());
+            return !"".equals(config.get("authorizer.class.name"));
+        }
+    }
+
+    /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
+    public boolean hidesTopics(Snapshot now) throws InterruptedException {
+        try (ConnectedAdmin client = ConnectedAdmin.open(connection.get())) {
+            Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), now.brokers());
+            unseen.removeAll(now.topics().keySet());
+            unseen.removeIf(topic -> Topic.isInternal(topic) && !settings.includesInternal());
+            return ClusterNodes.isAnyHidden(client.admin(), unseen);
+        } catch (ExecutionException logDirsUnavailable) {
+            return now.topics().isEmpty();
         }
     }
 

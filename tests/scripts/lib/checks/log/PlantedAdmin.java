@@ -76,7 +76,9 @@ public final class PlantedAdmin {
     /** Returns the arguments for the constructor of the result. */
     private List<?> respond(String method, Object[] arguments) {
         return switch (method) {
-            case "describeCluster" -> Arrays.asList(null, null, future(method, PlantedPartition.CLUSTER_ID), null);
+            case "describeCluster" ->
+                Arrays.asList(future(method, nodes()), null, future(method, PlantedPartition.CLUSTER_ID), null);
+            case "describeLogDirs" -> List.of(futures(method, (Collection<?>) arguments[0], Map.of()));
             case "describeMetadataQuorum" -> List.of(future(method, null));
             case "listTopics" ->
                 List.of(future(method, Map.of(TOPIC, new TopicListing(TOPIC, partition.topicId, false))));
@@ -101,9 +103,12 @@ public final class PlantedAdmin {
         };
     }
 
+    private List<Node> nodes() {
+        return partition.replicas.stream().map(replica -> replica.node).toList();
+    }
+
     private TopicDescription description() {
-        List<Node> nodes =
-                partition.replicas.stream().map(replica -> replica.node).toList();
+        List<Node> nodes = nodes();
         List<Node> isr =
                 nodes.stream().filter(node -> partition.isr.contains(node.id())).toList();
         var info = new TopicPartitionInfo(0, partition.leader, nodes, isr);

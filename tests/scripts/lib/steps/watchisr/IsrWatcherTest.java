@@ -141,14 +141,13 @@ class IsrWatcherTest {
 
     @Test
     void onlyAClusterWithAnAuthorizerMayHideTopics() throws Exception {
-        Snapshot now = await(Until.IN_SYNC);
-        assertTrue(watcher.mayHideTopics(now), "the broker doesn't report whether it has an authorizer");
+        assertTrue(watcher.mayHideTopics(), "the broker doesn't report whether it has an authorizer");
 
         brokers.settings.put("authorizer.class.name", "");
-        assertFalse(watcher.mayHideTopics(now));
+        assertFalse(watcher.mayHideTopics());
 
         brokers.settings.put("authorizer.class.name", "StandardAuthorizer");
-        assertTrue(watcher.mayHideTopics(now));
+        assertTrue(watcher.mayHideTopics());
     }
 
     @Test

@@ -270,7 +270,7 @@ public class ProcessCluster extends ExperimentCluster {
         return Files.readAllLines(local().node(node).log);
     }
 
-    /** A node that was restarted has a second log, which covers the time before its fault. */
+    /** A node has a second log if its directory was prepared again, for example by a change of the cluster. */
     @Override
     public void readLogs(LineSink sink) throws IOException {
         for (LocalNode node : local().nodes()) {

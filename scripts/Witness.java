@@ -155,6 +155,9 @@ public class Witness implements Callable<Integer> {
     private final OverallVerdict overall = new OverallVerdict();
     private boolean isProgramStopped;
 
+    /** This is null if there is no earlier ledger, and once the run has started. */
+    private EarlierResult earlierLedger;
+
     /** A temporary ledger is kept for another run of check-delivery, unless it is empty or its check has passed. */
     private boolean isLedgerDisposable;
 
@@ -197,11 +200,11 @@ public class Witness implements Callable<Integer> {
         // The script still has to read the log after Ctrl-C, so it needs more time than usual to shut down.
         common.patience = common.options.timeout.multipliedBy(2);
 
+        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), clientConfig);
         reported.start(common);
         Path ledgerFile = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
         WitnessLedger witnessLedger = openLedger(ledgerFile);
         witnessLedger.guarantee = guarantee.value;
-        Upstream upstream = new Upstream(Endpoint.parse(common.options.bootstrapServer), clientConfig);
 
         int programExitCode;
         String emptyLedgerReason;
@@ -219,6 +222,7 @@ public class Witness implements Callable<Integer> {
         } catch (Cli.Exit startFailure) {
             closeLedger(witnessLedger, ledgerFile);
             deleteIfEmpty(witnessLedger, ledgerFile);
+            restoreEarlierLedger();
             throw startFailure;
         }
 
@@ -281,10 +285,26 @@ public class Witness implements Callable<Integer> {
     private WitnessLedger openLedger(Path file) {
         OwnFiles.requireOurs(file, "a witness ledger", LEDGER_PREFIXES);
         try {
-            EarlierResult.keep(file).ifPresent(earlier -> common.say(earlier.describe()));
+            earlierLedger = EarlierResult.keep(file).orElse(null);
             return new WitnessLedger(file, common, common);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, Failures.notWritten("--ledger " + file, e));
+        }
+    }
+
+    private void announceEarlierLedger() {
+        if (earlierLedger != null) {
+            common.say(earlierLedger.describe());
+            earlierLedger = null;
+        }
+    }
+
+    /** A run that didn't start has no result, so the earlier ledger gets its name back. */
+    private void restoreEarlierLedger() throws IOException {
+        if (earlierLedger != null && Files.notExists(earlierLedger.file(), LinkOption.NOFOLLOW_LINKS)) {
+            Files.move(earlierLedger.keptAs(), earlierLedger.file());
+        } else {
+            announceEarlierLedger();
         }
     }
 
@@ -306,6 +326,8 @@ public class Witness implements Callable<Integer> {
     /** Runs the program until it exits or the user presses Ctrl-C, and returns its exit code. */
     private int runProgram(WitnessProxy proxy) throws IOException, InterruptedException {
         ProcessTree processes = startProgram("localhost:" + proxy.port());
+        announceEarlierLedger();
+
         Process program = processes.root();
         try {
             if (reported.readsOutput()) {
@@ -357,6 +379,7 @@ public class Witness implements Callable<Integer> {
     }
 
     private void awaitInterrupt(WitnessProxy proxy, String host) {
+        announceEarlierLedger();
         common.say(
                 "Point your clients at %s:%d instead of %s. Press Ctrl-C to stop the proxy and run the checks.",
                 host, proxy.port(), common.options.bootstrapServer);

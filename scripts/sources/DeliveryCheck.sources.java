@@ -13,6 +13,7 @@
 //SOURCES ../lib/checks/delivery/ConsumerAnomaly.java
 //SOURCES ../lib/checks/delivery/ConsumerLedger.java
 //SOURCES ../lib/checks/delivery/ConsumerVerdict.java
+//SOURCES ../lib/checks/delivery/DeadLetters.java
 //SOURCES ../lib/checks/delivery/DeliveryCheck.java
 //SOURCES ../lib/checks/delivery/DeliveryChecker.java
 //SOURCES ../lib/checks/delivery/DeliveryFindings.java
@@ -20,6 +21,7 @@
 //SOURCES ../lib/checks/delivery/Diagnosis.java
 //SOURCES ../lib/checks/delivery/Evidence.java
 //SOURCES ../lib/checks/delivery/FaultWindow.java
+//SOURCES ../lib/checks/delivery/InputSearch.java
 //SOURCES ../lib/checks/delivery/LedgerReader.java
 //SOURCES ../lib/checks/delivery/LoadChecker.java
 //SOURCES ../lib/checks/delivery/LoadLedger.java
@@ -28,11 +30,14 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
+//SOURCES ../lib/checks/delivery/RelayCheck.java
+//SOURCES ../lib/checks/delivery/SharedDeliveries.java
 //SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
+//SOURCES ../lib/checks/delivery/WitnessedWrite.java
 //SOURCES ../lib/checks/delivery/WrittenContents.java
 //SOURCES ../lib/checks/transactions/BatchVisibility.java
 //SOURCES ../lib/checks/transactions/HangingTransactions.java

@@ -7,8 +7,10 @@
 //SOURCES ../lib/clients/witness/ClientActivity.java
 //SOURCES ../lib/clients/witness/CommitTracker.java
 //SOURCES ../lib/clients/witness/DeleteRecordsHandler.java
+//SOURCES ../lib/clients/witness/FetchStart.java
 //SOURCES ../lib/clients/witness/FetchTracker.java
 //SOURCES ../lib/clients/witness/Frames.java
+//SOURCES ../lib/clients/witness/GroupReads.java
 //SOURCES ../lib/clients/witness/GrowingRanges.java
 //SOURCES ../lib/clients/witness/InFlightBatch.java
 //SOURCES ../lib/clients/witness/LedgerLines.java
@@ -50,6 +52,7 @@
 //SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
+//SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java

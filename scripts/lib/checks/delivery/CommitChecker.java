@@ -5,9 +5,11 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -38,6 +40,9 @@ final class CommitChecker extends LogCheck {
 
     /** The committed offsets that weren't delivered to any of the group's consumers, by partition. */
     private final Map<Integer, OffsetRanges> undelivered = new TreeMap<>();
+
+    /** The committed offsets that may have been delivered only to consumers outside the group, by partition. */
+    private final Map<Integer, OffsetRanges> unattributed = new TreeMap<>();
 
     /** The offsets before the group's starting offset that weren't delivered later either, by partition. */
     private final Map<Integer, OffsetRanges> beforeStart = new TreeMap<>();
@@ -109,7 +114,7 @@ final class CommitChecker extends LogCheck {
 
     /** Returns true if some offsets weren't delivered. Only the log can show whether they contain records. */
     boolean needsLog() {
-        return !undelivered.isEmpty() || !beforeStart.isEmpty();
+        return !undelivered.isEmpty() || !unattributed.isEmpty() || !beforeStart.isEmpty();
     }
 
     /** Builds the verdict. Call this once, after the log has been read. */
@@ -139,6 +144,12 @@ final class CommitChecker extends LogCheck {
         OffsetRanges missing = withoutDelivered(partition, offsets);
         if (!missing.isEmpty()) {
             undelivered.put(partition, missing);
+        }
+
+        OffsetRanges doubtful =
+                new SharedDeliveries(ledger, commits, partition).unattributed().without(missing);
+        if (!doubtful.isEmpty()) {
+            unattributed.put(partition, doubtful);
         }
 
         countRedeliveries(partition);
@@ -215,14 +226,30 @@ final class CommitChecker extends LogCheck {
 
     @Override
     public long startOf(int partition) {
-        return undelivered.containsKey(partition) ? undelivered.get(partition).first() : Long.MAX_VALUE;
+        return offsetsToRead(partition).mapToLong(OffsetRanges::first).min().orElse(Long.MAX_VALUE);
     }
 
     @Override
     protected long endOf(int partition, long end) {
-        return undelivered.containsKey(partition)
-                ? Math.min(end, undelivered.get(partition).last() + 1)
-                : 0;
+        return Math.min(
+                end,
+                offsetsToRead(partition)
+                        .mapToLong(offsets -> offsets.last() + 1)
+                        .max()
+                        .orElse(0));
+    }
+
+    private Stream<OffsetRanges> offsetsToRead(int partition) {
+        return Stream.of(undelivered.get(partition), unattributed.get(partition))
+                .filter(Objects::nonNull);
+    }
+
+    /** Makes the check inconclusive if an offset from {@code from} up to {@code to} (exclusive) is unattributed. */
+    private void checkAttribution(int partition, long from, long to) {
+        if (unattributed.containsKey(partition) && unattributed.get(partition).firstBetween(from, to) != null) {
+            incomplete.add("group " + group + " committed records that may have been delivered only to another"
+                    + " consumer (give each consumer its own client.id)");
+        }
     }
 
     @Override
@@ -239,6 +266,7 @@ final class CommitChecker extends LogCheck {
     @Override
     public void expired(int partition, long from, long to) {
         countUndelivered(ConsumerAnomaly.EXPIRED, partition, from, to);
+        checkAttribution(partition, from, to);
     }
 
     @Override
@@ -250,6 +278,8 @@ final class CommitChecker extends LogCheck {
 
     @Override
     public void record(ConsumerRecord<byte[], Long> record) {
+        checkAttribution(record.partition(), record.offset(), record.offset() + 1);
+
         OffsetRanges offsets = undelivered.get(record.partition());
         if (offsets == null || !offsets.contains(record.offset())) {
             return;

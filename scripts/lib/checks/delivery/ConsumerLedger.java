@@ -85,6 +85,13 @@ final class ConsumerLedger {
         }
     }
 
+    /**
+     * A delivery that repeated a partition's records from the group's committed offset or earlier.
+     *
+     * @param commits the number of offsets that the program had committed by then
+     */
+    record Reread(int partition, long offset, long atMicros, long commits) {}
+
     /** The commits of one group in one topic. All maps are keyed by partition. */
     static final class GroupCommits {
         final String group;
@@ -99,6 +106,10 @@ final class ConsumerLedger {
         /** The offsets that the group may have committed past, because no response settled the commit's outcome. */
         final Map<Integer, OffsetRanges> uncertain = new TreeMap<>();
 
+        /** The committed offsets whose deliveries the proxy couldn't attribute to the group. */
+        final Map<Integer, OffsetRanges> unattributed = new TreeMap<>();
+
+        final List<Reread> rereads = new ArrayList<>();
         final List<FailedLookup> failedLookups = new ArrayList<>();
 
         /** The offsets at which the group started, for partitions in which it had no committed offset. */
@@ -117,7 +128,11 @@ final class ConsumerLedger {
 
         /** A line without a topic ID matches by name, because its topic had no predecessor with that name. */
         private boolean matches(String group, String topic, String topicId) {
-            return mayBeSameTopic(this.topicId, topicId) && this.group.equals(group) && this.topic.equals(topic);
+            return this.group.equals(group) && isAbout(topic, topicId);
+        }
+
+        boolean isAbout(String topic, String topicId) {
+            return this.topic.equals(topic) && mayBeSameTopic(this.topicId, topicId);
         }
 
         /** Adds a start offset or a commit. Returns false if the line is malformed. */
@@ -137,6 +152,17 @@ final class ConsumerLedger {
             if (line.get("resumed") instanceof List<?> offsets) {
                 resumeOffsets.computeIfAbsent(partition, p -> new TreeSet<>()).addAll(numbers(offsets));
                 return true;
+            }
+
+            if (line.get("reread") instanceof Number offset) {
+                long at = LedgerReader.number(line, "at");
+                return rereads.add(new Reread(partition, offset.longValue(), at, LedgerReader.number(line, "commits")));
+            }
+
+            if (line.containsKey("unattributed")) {
+                Optional<Range> doubtful = parseRange(line.get("unattributed"));
+                doubtful.ifPresent(unattributed.computeIfAbsent(partition, p -> new OffsetRanges())::add);
+                return doubtful.isPresent();
             }
 
             boolean isConfirmed = line.containsKey("committed");
@@ -168,13 +194,24 @@ final class ConsumerLedger {
 
     boolean hasProducers;
 
+    /** When the last ledger's first delivery happened, in epoch microseconds, or -1 if that is unknown. */
+    long firstDeliveryMicros = -1;
+
     private final Set<String> streamsGroups = new TreeSet<>();
     private final List<GroupCommits> allCommits = new ArrayList<>();
 
     static ConsumerLedger read(List<File> files) throws IOException {
+        return read(files, run -> true);
+    }
+
+    static ConsumerLedger readRun(List<File> files, String run) throws IOException {
+        return read(files, run::equals);
+    }
+
+    private static ConsumerLedger read(List<File> files, Predicate<Object> isWantedRun) throws IOException {
         ConsumerLedger ledger = new ConsumerLedger();
         for (File file : files) {
-            ledger.readFile(file);
+            ledger.readFile(file, isWantedRun);
         }
         return ledger;
     }
@@ -213,9 +250,10 @@ final class ConsumerLedger {
     }
 
     /** Reads a file that may contain several concatenated ledgers, each of which numbers its consumers from 1. */
-    private void readFile(File file) throws IOException {
+    private void readFile(File file, Predicate<Object> isWantedRun) throws IOException {
         int earlierConsumers = consumers.size();
         boolean awaitsEndLine = false;
+        boolean isWanted = true;
         try (var in = LedgerReader.open(file)) {
             LedgerReader.Line line = new LedgerReader.Line(in);
             while (line.next()) {
@@ -226,6 +264,11 @@ final class ConsumerLedger {
                 Map<String, Object> fields = EventReader.fieldsOf(line.text());
                 if (!LedgerReader.isOfConsumers(fields)) {
                     hasProducers |= fields.containsKey("producer");
+                    continue;
+                }
+
+                isWanted = fields.containsKey("ledger") ? isWantedRun.test(fields.get("run")) : isWanted;
+                if (!isWanted) {
                     continue;
                 }
 
@@ -240,6 +283,7 @@ final class ConsumerLedger {
 
                 if (fields.containsKey("end")) {
                     awaitsEndLine = false;
+                    firstDeliveryMicros = LedgerReader.number(fields, "firstDelivery");
                     if (fields.get("commitTimes") instanceof List<?> times) {
                         commitTimesMs.addAll(numbers(times));
                     }

@@ -64,6 +64,7 @@ public final class DeliveryCheck {
             CheckContext context, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
         ConsumerLedger consumers = ConsumerLedger.read(ledgers);
         Map<List<String>, DeliveryChecker> written = written(context, ledgers, eventsFrom);
+        RelayCheck relay = relayCheck(context, ledgers, written.values());
         Set<String> known = new TreeSet<>();
         written.values().forEach(checker -> known.add(checker.topic));
         consumers.commits().forEach(committed -> known.add(committed.topic));
@@ -71,7 +72,7 @@ public final class DeliveryCheck {
         written.values().removeIf(checker -> !topics.includes(checker.topic));
         consumers.commits().removeIf(committed -> !topics.includes(committed.topic));
         PowerLoss powerLoss = PowerCuts.read(ledgers.get(0), eventsFrom);
-        List<Verdict<?>> verdicts = new ArrayList<>(judge(context, written.values(), powerLoss));
+        List<Verdict<?>> verdicts = new ArrayList<>(judge(context, written.values(), relay, powerLoss));
         boolean isInterrupted =
                 verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted());
         if (!isInterrupted) verdicts.addAll(CommitChecker.check(context, consumers));
@@ -105,7 +106,16 @@ public final class DeliveryCheck {
      */
     public static List<DeliveryVerdict> checkWitnessed(CheckContext context, List<File> ledgers, PowerLoss powerLoss)
             throws Exception {
-        return judge(context, written(context, ledgers, null).values(), powerLoss);
+        Collection<DeliveryChecker> checkers = written(context, ledgers, null).values();
+        return judge(context, checkers, relayCheck(context, ledgers, checkers), powerLoss);
+    }
+
+    private static RelayCheck relayCheck(CheckContext context, List<File> ledgers, Collection<DeliveryChecker> topics) {
+        List<ProducerLedger> producers = topics.stream()
+                .flatMap(topic -> topic.producers.stream())
+                .map(producer -> producer.ledger)
+                .toList();
+        return new RelayCheck(ledgers, producers, input -> TopicReader.readTolerantly(context, input));
     }
 
     /** Returns the topics that clients wrote to, by name and id: one may have been deleted and made again meanwhile. */
@@ -132,10 +142,12 @@ public final class DeliveryCheck {
     }
 
     private static List<DeliveryVerdict> judge(
-            CheckContext context, Collection<DeliveryChecker> checkers, PowerLoss powerLoss) throws Exception {
+            CheckContext context, Collection<DeliveryChecker> checkers, RelayCheck relay, PowerLoss powerLoss)
+            throws Exception {
         List<DeliveryVerdict> verdicts = new ArrayList<>();
         for (DeliveryChecker checker : checkers) {
             TopicReader.readTolerantly(context, checker);
+            relay.check(checker);
             verdicts.add(judge(context, checker, powerLoss));
             if (checker.interrupted) break;
         }

@@ -85,9 +85,6 @@ record WitnessedClients(List<Evidence> producers, boolean wasAutoCreated) {
             if (records > 0) {
                 warnings.add(messages.text("warning." + key, records));
             }
-            if (key.equals("refused") && commitsAfterRejection() > 0) {
-                warnings.add(messages.text("warning.committed-later", commitsAfterRejection()));
-            }
         });
         return warnings;
     }

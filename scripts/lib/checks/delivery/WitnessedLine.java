@@ -11,19 +11,23 @@ import java.util.Optional;
  * @param firstSeq the number that the ledger assigns to the first record
  * @param firstOffset the offset of the first record, or -1 if the records weren't acknowledged
  * @param timeMicros when the client received the outcome, in epoch microseconds
+ * @param sentAtMicros when the proxy saw the request
  * @param hasReusedSequence whether the client had already used the batch's producer sequence for other records
  * @param commits the number of offsets that the program had committed, which only unacknowledged lines record
  * @param checksums the checksum of each record's key and value
+ * @param keyChecksums the checksum of each record's key, or none if the line lacks them
  */
 record WitnessedLine(
         int firstSeq,
         int partition,
         long firstOffset,
         long timeMicros,
+        long sentAtMicros,
         Outcome outcome,
         boolean hasReusedSequence,
         long commits,
-        long[] checksums) {
+        long[] checksums,
+        long[] keyChecksums) {
     private static final long NO_OFFSET = -1;
     private static final long MICROS_PER_MS = 1000;
 
@@ -67,10 +71,12 @@ record WitnessedLine(
                     partition,
                     line.get("offset") instanceof Number offset ? offset.longValue() : NO_OFFSET,
                     timeMicros,
+                    timeMicros - Math.max(0, LedgerReader.number(line, "latencyUs")),
                     Outcome.parse(line),
                     Boolean.TRUE.equals(line.get("reusedNumber")),
                     line.get("commits") instanceof Number commits ? commits.longValue() : 0,
-                    decodeChecksums(records)));
+                    decodeChecksums(records),
+                    decodeChecksums(line.get("keys") instanceof String keys ? keys : "")));
         } catch (IllegalArgumentException invalidBase64) {
             return Optional.empty();
         }
@@ -91,6 +97,12 @@ record WitnessedLine(
         for (int i = 0; i < checksums.length; i++) {
             int seq = firstSeq + i;
             witnessed.add(seq, checksums[i]);
+            if (!isAcknowledged || i < keyChecksums.length) {
+                witnessed.addSendTime(seq, sentAtMicros);
+            }
+            if (i < keyChecksums.length) {
+                witnessed.addKey(seq, keyChecksums[i]);
+            }
             if (hasReusedSequence) {
                 witnessed.withReusedSequence.set(seq);
             }

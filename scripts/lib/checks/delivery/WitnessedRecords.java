@@ -27,6 +27,12 @@ final class WitnessedRecords {
 
     private long[] checksumsBySeq = new long[INITIAL_CAPACITY];
 
+    /** These stay empty unless a write has failed. Zero means that the ledger gives no time. */
+    private long[] sendTimesMicrosBySeq = {};
+
+    private long[] keyChecksumsBySeq = {};
+    private final BitSet hasKeyChecksum = new BitSet();
+
     /** The records that had an unknown outcome at least once, by {@link #lookupKey}. */
     private final Map<Long, Set<Integer>> indeterminate = new HashMap<>();
 
@@ -75,10 +81,32 @@ final class WitnessedRecords {
     }
 
     void add(int seq, long checksum) {
-        if (seq >= checksumsBySeq.length) {
-            checksumsBySeq = Arrays.copyOf(checksumsBySeq, 2 * seq);
-        }
-        checksumsBySeq[seq] = checksum;
+        checksumsBySeq = with(checksumsBySeq, seq, checksum);
+    }
+
+    void addSendTime(int seq, long micros) {
+        sendTimesMicrosBySeq = with(sendTimesMicrosBySeq, seq, micros);
+    }
+
+    void addKey(int seq, long keyChecksum) {
+        keyChecksumsBySeq = with(keyChecksumsBySeq, seq, keyChecksum);
+        hasKeyChecksum.set(seq);
+    }
+
+    private static long[] with(long[] values, int seq, long value) {
+        long[] result = seq < values.length ? values : Arrays.copyOf(values, 2 * seq);
+        result[seq] = value;
+        return result;
+    }
+
+    /** A write without a known time counts as the latest. */
+    WitnessedWrite write(int seq) {
+        boolean hasTime = seq < sendTimesMicrosBySeq.length && sendTimesMicrosBySeq[seq] != 0;
+        return new WitnessedWrite(
+                checksumsBySeq[seq],
+                hasKeyChecksum.get(seq) ? Long.valueOf(keyChecksumsBySeq[seq]) : null,
+                hasTime ? sendTimesMicrosBySeq[seq] : Long.MAX_VALUE,
+                commitsAtFailure.getOrDefault(seq, 0L));
     }
 
     /** Returns how many offsets the program committed after it had given up on the first of these records. */

@@ -46,7 +46,12 @@ final class WrittenContents {
 
     /** Returns the producer's rejected records that neither it wrote again later, nor any other producer wrote. */
     BitSet abandonedBy(ProducerCheck producer) {
-        BitSet abandoned = producer.rejected();
+        return neverRewritten(producer, producer.rejected());
+    }
+
+    /** Returns the producer's given records that neither it wrote again later, nor any other producer wrote. */
+    BitSet neverRewritten(ProducerCheck producer, BitSet records) {
+        BitSet abandoned = (BitSet) records.clone();
         Map<Long, Integer> lastCopies = new HashMap<>();
         abandoned.stream().forEach(seq -> lastCopies.put(producer.ledger.witnessed.checksumOf(seq), -1));
         if (lastCopies.isEmpty()) {
@@ -59,7 +64,7 @@ final class WrittenContents {
                             writer.ledger.witnessed.checksumOf(seq),
                             (checksum, last) -> Math.max(last, writer == producer ? seq : Integer.MAX_VALUE)));
         }
-        producer.rejected().stream()
+        records.stream()
                 .filter(seq -> lastCopies.get(producer.ledger.witnessed.checksumOf(seq)) > seq)
                 .forEach(abandoned::clear);
         return abandoned;

@@ -13,6 +13,7 @@ import scripts.lib.core.util.Checksum;
  *
  * @param acks the request's setting, where -1 means all in-sync replicas
  * @param checksums one checksum of key and value per record, which is later used to find the record in the log
+ * @param keyChecksums one checksum of the key alone per record
  * @param timestampsMs one timestamp per record, which the client assigns on send unless the application sets it
  */
 record Batch(
@@ -21,9 +22,11 @@ record Batch(
         short acks,
         ProducerSequence producerSequence,
         long[] checksums,
+        long[] keyChecksums,
         long[] timestampsMs) {
     static Batch parse(TopicIncarnation topic, int partition, short acks, MemoryRecords records) {
         LongStream.Builder checksums = LongStream.builder();
+        LongStream.Builder keyChecksums = LongStream.builder();
         LongStream.Builder timestampsMs = LongStream.builder();
         ProducerSequence sequence = ProducerSequence.NONE;
 
@@ -32,7 +35,9 @@ record Batch(
                 sequence = new ProducerSequence(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
                 for (Record record : batch) {
                     timestampsMs.add(record.timestamp());
-                    checksums.add(Checksum.combine(Checksum.of(record.key()), Checksum.of(record.value())));
+                    long key = Checksum.of(record.key());
+                    keyChecksums.add(key);
+                    checksums.add(Checksum.combine(key, Checksum.of(record.value())));
                 }
             }
         } catch (KafkaException corrupt) {
@@ -40,7 +45,8 @@ record Batch(
         }
 
         long[] timestamps = timestampsMs.build().toArray();
-        return new Batch(topic, partition, acks, sequence, checksums.build().toArray(), timestamps);
+        long[] keys = keyChecksums.build().toArray();
+        return new Batch(topic, partition, acks, sequence, checksums.build().toArray(), keys, timestamps);
     }
 
     TopicIncarnation.Partition topicPartition() {

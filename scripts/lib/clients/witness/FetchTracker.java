@@ -23,17 +23,29 @@ final class FetchTracker {
     private final Topics topics;
     private final WitnessedConsumers consumers;
 
-    private final Map<Integer, Map<Partition, Long>> fetchOffsetsBySession =
-            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Integer, Map<Partition, Long>> eldest) {
-                    return size() > MAX_SESSIONS;
-                }
-            });
+    /** All connections share the sessions, because a session outlives its connection. */
+    private final Map<Integer, Map<Partition, Long>> fetchOffsetsBySession;
+
+    /** The highest offset that this connection has reached in each partition. A connection has only one consumer. */
+    private final Map<Partition, Long> reachedOffsets = new ConcurrentHashMap<>();
 
     FetchTracker(Topics topics, WitnessedConsumers consumers) {
+        this(topics, consumers, Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Integer, Map<Partition, Long>> eldest) {
+                return size() > MAX_SESSIONS;
+            }
+        }));
+    }
+
+    private FetchTracker(Topics topics, WitnessedConsumers consumers, Map<Integer, Map<Partition, Long>> sessions) {
         this.topics = topics;
         this.consumers = consumers;
+        fetchOffsetsBySession = sessions;
+    }
+
+    FetchTracker forConnection() {
+        return new FetchTracker(topics, consumers, fetchOffsetsBySession);
     }
 
     ResponseHandler onFetch(Client client, FetchRequestData request) {
@@ -44,7 +56,7 @@ final class FetchTracker {
                 listedOffsets.put(partition, entry.fetchOffset());
             }
         }
-        consumers.onFetch(client, listedOffsets);
+        consumers.onFetch(client, listedOffsets, this::advanceTo);
 
         Map<Partition, Long> fetchOffsets = sessionFor(request);
         fetchOffsets.putAll(listedOffsets);
@@ -55,6 +67,15 @@ final class FetchTracker {
         }
 
         return response -> onResponse(client, fetchOffsets, (FetchResponseData) response);
+    }
+
+    private FetchStart advanceTo(Partition partition, long offset) {
+        Long reached = reachedOffsets.get(partition);
+        reachedOffsets.merge(partition, offset, Math::max);
+        if (reached == null) {
+            return FetchStart.FIRST;
+        }
+        return offset > reached ? FetchStart.JUMP : FetchStart.CONTINUED;
     }
 
     /** Returns the fetch offsets that the request builds on. A full fetch discards the previous session. */
@@ -101,6 +122,7 @@ final class FetchTracker {
 
         if (lastOffset >= 0) {
             long startOffset = fetchOffset == null ? firstOffset : fetchOffset;
+            reachedOffsets.merge(partition, lastOffset + 1, Math::max);
             consumers.onDelivery(client, partition, startOffset, lastOffset + 1);
         }
     }

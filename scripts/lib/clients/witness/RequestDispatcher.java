@@ -1,6 +1,7 @@
 package scripts.lib.clients.witness;
 
 import java.util.Set;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -48,6 +49,11 @@ record RequestDispatcher(
     }
 
     @Override
+    public TrafficObserver forConnection() {
+        return new RequestDispatcher(activity, topics, ledger, fetches.forConnection(), commits);
+    }
+
+    @Override
     public String explainInactivity(String proxyAddress) {
         return activity.explainEmptyLedger(proxyAddress) + ledger.consumers.offsetResetHint();
     }
@@ -82,6 +88,7 @@ record RequestDispatcher(
             case DELETE_RECORDS ->
                 new DeleteRecordsHandler(new DeleteRecordsRequestData(body, version), topics, ledger);
             case JOIN_GROUP -> onJoinGroup(client, new JoinGroupRequestData(body, version));
+            case CONSUMER_GROUP_HEARTBEAT -> onHeartbeat(client, new ConsumerGroupHeartbeatRequestData(body, version));
             case STREAMS_GROUP_HEARTBEAT ->
                 onStreamsGroup(client, new StreamsGroupHeartbeatRequestData(body, version).groupId());
             case SHARE_GROUP_HEARTBEAT ->
@@ -110,7 +117,15 @@ record RequestDispatcher(
 
     /** With the classic protocol, Kafka Streams is recognizable by the name of its partition assignor. */
     private ResponseHandler onJoinGroup(Client client, JoinGroupRequestData request) {
+        if (request.protocolType().equals("consumer")) {
+            ledger.consumers.onMember(client, request.groupId(), request.memberId());
+        }
         return request.protocols().find("stream") == null ? null : onStreamsGroup(client, request.groupId());
+    }
+
+    private ResponseHandler onHeartbeat(Client client, ConsumerGroupHeartbeatRequestData request) {
+        ledger.consumers.onMember(client, request.groupId(), request.memberId());
+        return null;
     }
 
     private ResponseHandler onStreamsGroup(Client client, String group) {

@@ -15,6 +15,11 @@ public interface TrafficObserver {
 
     default void onConnect() {}
 
+    /** Returns the observer for the requests of one new connection. */
+    default TrafficObserver forConnection() {
+        return this;
+    }
+
     /** Is called for a request that the proxy forwards without understanding it. */
     default void onUnparsable(Client client, short apiId, short version) {}
 

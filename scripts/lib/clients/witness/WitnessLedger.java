@@ -70,6 +70,8 @@ public final class WitnessLedger implements Closeable {
     /** For each partition, the offset before which clients have deleted records with DeleteRecords. */
     private final Map<TopicIncarnation.Partition, Long> deletedBefore = new LinkedHashMap<>();
 
+    private final Set<String> topicsWithFailedWrites = new HashSet<>();
+
     private boolean isProxyClosing;
 
     /** A client that outlives the proxy may still commit its open transaction, for example through the next proxy. */
@@ -88,7 +90,7 @@ public final class WitnessLedger implements Closeable {
 
         lines = new LedgerLines(file);
         topics = new Topics(lookup);
-        consumers = new WitnessedConsumers(runId, lines, topics);
+        consumers = new WitnessedConsumers(runId, lines, topics, clockUs);
     }
 
     /** Returns true if the ledger contains neither records nor commits to check. */
@@ -240,6 +242,9 @@ public final class WitnessLedger implements Closeable {
     private void writeOutcome(InFlightBatch sent, Outcome outcome) {
         sent.producer().onOutcome(sent.attempt(), outcome, clockUs.getAsLong());
         emitBatchEvent(sent, outcome);
+        if (outcome.kind() != Kind.ACKNOWLEDGED && consumers.hasDeliveries()) {
+            topicsWithFailedWrites.add(sent.batch().topic().name);
+        }
 
         // A line covers consecutive sequence numbers, so a batch that contains retries may need several lines.
         int[] sequences = sent.sequences();
@@ -295,11 +300,23 @@ public final class WitnessLedger implements Closeable {
             line.with("reusedNumber", true);
         }
 
+        if (needsKeys(sent.batch(), outcome)) {
+            line.with("keys", encodeChecksums(sent.batch().keyChecksums(), start, end));
+        }
+
         long nowUs = clockUs.getAsLong();
         return line.with("at", nowUs)
                 .with("latencyUs", nowUs - sent.attempt().sentAtUs())
                 .with("by", sent.producer().number)
                 .with("records", encodeChecksums(sent.batch().checksums(), start, end));
+    }
+
+    /** A key links a failed write to its input, and to a later write to a dead-letter topic. */
+    private boolean needsKeys(Batch batch, Outcome outcome) {
+        if (outcome.kind() == Kind.ACKNOWLEDGED) {
+            return topicsWithFailedWrites.size() > (topicsWithFailedWrites.contains(batch.topic().name) ? 1 : 0);
+        }
+        return consumers.hasDeliveries();
     }
 
     /** Adds the number of offsets committed so far, which reveals the commits that follow a failed write. */

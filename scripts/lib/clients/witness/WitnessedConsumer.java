@@ -20,6 +20,11 @@ final class WitnessedConsumer {
     private final LedgerLines lines;
     private final Topics topics;
     private final Set<String> groups = new HashSet<>();
+    private final Set<String> memberIds = new HashSet<>();
+
+    /** How many connections began to read each partition without continuing an earlier fetch. */
+    private final Map<Partition, Integer> readerCounts = new HashMap<>();
+
     private final Map<Partition, GrowingRanges> delivered = new HashMap<>();
     private final Map<Partition, Long> offsetsAwaitingRecords = new HashMap<>();
 
@@ -33,6 +38,29 @@ final class WitnessedConsumer {
         if (groups.add(group)) {
             lines.write(new EventFields().with("consumer", number).with("group", group));
         }
+    }
+
+    Set<String> groups() {
+        return groups;
+    }
+
+    /** A member's first request to join has no member ID yet. */
+    void addMember(String memberId) {
+        if (!memberId.isEmpty()) {
+            memberIds.add(memberId);
+        }
+    }
+
+    void addReader(Partition partition) {
+        readerCounts.merge(partition, 1, Integer::sum);
+    }
+
+    /**
+     * Returns true if the client ID has several groups, or if the partition has more readers than there are members.
+     */
+    boolean isShared(Partition partition) {
+        return groups.size() > 1
+                || (!memberIds.isEmpty() && readerCounts.getOrDefault(partition, 0) > memberIds.size());
     }
 
     /** Records a fetch. Returns true if it starts at a new position instead of continuing an earlier fetch. */

@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
@@ -42,6 +44,7 @@ final class WitnessedConsumers {
     private final String runId;
     private final LedgerLines lines;
     private final Topics topics;
+    private final LongSupplier clockUs;
     private final Map<String, WitnessedConsumer> consumersByClientId = new LinkedHashMap<>();
     private final Map<String, WitnessedGroup> groups = new LinkedHashMap<>();
     private final Map<Transaction, List<Commit>> commitsByOpenTransaction = new HashMap<>();
@@ -51,8 +54,10 @@ final class WitnessedConsumers {
     private final Map<String, Set<String>> uncheckedByKind = new HashMap<>();
 
     private long lastFlushNanos = System.nanoTime();
+    private Long firstDeliveryUs;
 
-    WitnessedConsumers(String runId, LedgerLines lines, Topics topics) {
+    WitnessedConsumers(String runId, LedgerLines lines, Topics topics, LongSupplier clockUs) {
+        this.clockUs = clockUs;
         this.runId = runId;
         this.lines = lines;
         this.topics = topics;
@@ -97,6 +102,13 @@ final class WitnessedConsumers {
         }
     }
 
+    /** Records a request of a group's member. A member sends one before it reads any record. */
+    synchronized void onMember(Client client, String group, String memberId) {
+        consumer(client).addGroup(group);
+        consumer(client).addMember(memberId);
+        group(group).onMember();
+    }
+
     synchronized void onShareGroup(Client client, String group) {
         shareGroups.add(group);
         onUnchecked(client, "share-group", group);
@@ -119,17 +131,45 @@ final class WitnessedConsumers {
         }
     }
 
-    synchronized void onFetch(Client client, Map<Partition, Long> fetchOffsets) {
+    /** @param connection classifies a fetch offset, and remembers it */
+    synchronized void onFetch(
+            Client client, Map<Partition, Long> fetchOffsets, BiFunction<Partition, Long, FetchStart> connection) {
         WitnessedConsumer consumer = consumer(client);
         fetchOffsets.forEach((partition, offset) -> {
             boolean isNewPosition = consumer.onFetch(partition, offset);
+            FetchStart start = connection.apply(partition, offset);
+            if (isNewPosition && start != FetchStart.CONTINUED) {
+                onJump(consumer, partition, offset, start);
+            }
             if (isNewPosition) {
                 onNewPosition(consumer, partition, offset);
+            }
+            if (start == FetchStart.FIRST) {
+                groupsOf(consumer).forEach(group -> group.onPossibleStart(partition, offset, isNewPosition));
             }
         });
 
         if (System.nanoTime() - lastFlushNanos > FLUSH_INTERVAL_NANOS) {
             flush();
+        }
+    }
+
+    private List<WitnessedGroup> groupsOf(WitnessedConsumer consumer) {
+        return consumer.groups().stream()
+                .map(groups::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** If none of the client's groups is expected at this offset, any of them may be skipping records. */
+    private void onJump(WitnessedConsumer consumer, Partition partition, long offset, FetchStart start) {
+        if (start == FetchStart.FIRST) {
+            consumer.addReader(partition);
+        }
+
+        List<WitnessedGroup> candidates = groupsOf(consumer);
+        if (candidates.stream().noneMatch(group -> group.expectsFetch(partition, offset, start))) {
+            candidates.forEach(group -> group.reads(partition).onJump(offset, () -> consumer.isShared(partition)));
         }
     }
 
@@ -145,7 +185,22 @@ final class WitnessedConsumers {
 
     /** Records the delivery of the offsets from {@code startOffset} (inclusive) to {@code endOffset} (exclusive). */
     synchronized void onDelivery(Client client, Partition partition, long startOffset, long endOffset) {
-        consumer(client).onDelivery(partition, startOffset, endOffset);
+        WitnessedConsumer consumer = consumer(client);
+        consumer.onDelivery(partition, startOffset, endOffset);
+        if (firstDeliveryUs == null) {
+            firstDeliveryUs = clockUs.getAsLong();
+        }
+
+        for (WitnessedGroup group : groupsOf(consumer)) {
+            if (consumer.onlyGroup().isPresent() && group.isReread(partition, startOffset)) {
+                group.writeReread(partition, startOffset, clockUs.getAsLong(), committedOffsetCount());
+            }
+            group.reads(partition).onDelivery(startOffset, endOffset);
+        }
+    }
+
+    synchronized boolean hasDeliveries() {
+        return firstDeliveryUs != null;
     }
 
     /** Records the committed offsets from an OffsetFetch response. A negative offset means that there is none. */
@@ -294,10 +349,11 @@ final class WitnessedConsumers {
         groups.values().forEach(WitnessedGroup::finish);
 
         if (!consumersByClientId.isEmpty()) {
-            lines.write(new EventFields()
+            EventFields line = new EventFields()
                     .with("end", true)
                     .with("consumers", consumersByClientId.size())
-                    .with("commitTimes", commitTimesMs));
+                    .with("commitTimes", commitTimesMs);
+            lines.write(firstDeliveryUs == null ? line : line.with("firstDelivery", firstDeliveryUs));
         }
     }
 }

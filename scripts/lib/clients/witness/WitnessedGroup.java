@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.OffsetRanges;
 
 /**
  * A consumer group as the proxy observes it. This class tracks the group's position in each partition, and the offset
@@ -68,6 +69,11 @@ final class WitnessedGroup {
     /** The committed offsets that clients have fetched. A partition's next owner resumes at one of them. */
     private final Map<Partition, Set<Long>> resumeOffsets = new HashMap<>();
 
+    private final Map<Partition, GroupReads> reads = new HashMap<>();
+
+    /** Whether a member has contacted the coordinator through the proxy. */
+    private boolean hasJoined;
+
     private long committedOffsetCount;
     private boolean wroteIndeterminateRange;
     private boolean hasMembers;
@@ -76,6 +82,58 @@ final class WitnessedGroup {
         this.name = name;
         this.lines = lines;
         this.topics = topics;
+    }
+
+    GroupReads reads(Partition partition) {
+        return reads.computeIfAbsent(partition, unused -> new GroupReads());
+    }
+
+    void onMember() {
+        hasJoined = true;
+    }
+
+    /** A consumer resumes at the committed offset, but may start anywhere if its group has none. */
+    boolean expectsFetch(Partition partition, long offset, FetchStart start) {
+        if (!positions.containsKey(partition)) {
+            return start == FetchStart.FIRST && isVerified(partition);
+        }
+        return positions.get(partition) == offset
+                || resumeOffsets.getOrDefault(partition, Set.of()).contains(offset);
+    }
+
+    /** Returns true if a delivery from this offset repeats all of the group's uncommitted records. */
+    boolean isReread(Partition partition, long offset) {
+        return offset <= positions.getOrDefault(partition, -1L)
+                && reads(partition).wasDelivered(offset);
+    }
+
+    /** @param commits the number of offsets that all groups have committed past so far */
+    void writeReread(Partition partition, long offset, long nowUs, long commits) {
+        lines.write(newLine(partition).with("reread", offset).with("at", nowUs).with("commits", commits));
+    }
+
+    /** Records a connection's first fetch. If it continues an earlier one, its consumer has probably reconnected. */
+    void onPossibleStart(Partition partition, long offset, boolean isNewPosition) {
+        if (!positions.containsKey(partition)
+                && (isNewPosition || reads(partition).possibleStartCount() == 0)) {
+            initialPartitionCounts.computeIfAbsent(partition.topic(), TopicIncarnation::partitionCount);
+            reads(partition).onPossibleStart(offset);
+        }
+    }
+
+    /** Gives a new group a position before its first commit, if a shared client ID has prevented that so far. */
+    private void chooseStart(Partition partition, long committedOffset) {
+        if (positions.containsKey(partition) || !isVerified(partition)) {
+            return;
+        }
+
+        reads(partition).lastPossibleStartBefore(committedOffset).ifPresent(offset -> {
+            if (reads(partition).possibleStartCount() == 1) {
+                onFetchStart(partition, offset);
+            } else {
+                positions.put(partition, offset);
+            }
+        });
     }
 
     boolean isVerified(Partition partition) {
@@ -224,6 +282,8 @@ final class WitnessedGroup {
     }
 
     void onCommitSent(Partition partition, long offset) {
+        chooseStart(partition, offset);
+
         NavigableMap<Long, Integer> pending = pendingCommits(partition);
         pending.merge(offset, 1, Integer::sum);
         if (pending.size() > MAX_PENDING_OFFSETS) {
@@ -236,6 +296,8 @@ final class WitnessedGroup {
     }
 
     void onCommitStored(Partition partition, long offset) {
+        chooseStart(partition, offset);
+
         // This commit supersedes all pending commits up to the same offset.
         pendingCommits(partition).headMap(offset, true).clear();
         writeFailedLookup(partition, offset);
@@ -245,8 +307,17 @@ final class WitnessedGroup {
         } else if (positions.getOrDefault(partition, offset) < offset) {
             committed.computeIfAbsent(partition, this::newRanges).add(positions.get(partition), offset);
             committedOffsetCount += offset - positions.get(partition);
+            writeUnattributed(partition, reads(partition).onCommit(positions.get(partition), offset, hasJoined));
         }
         moveTo(partition, offset);
+    }
+
+    private void writeUnattributed(Partition partition, OffsetRanges offsets) {
+        OffsetRanges.Range range = offsets.firstBetween(0, Long.MAX_VALUE);
+        while (range != null) {
+            lines.write(newLine(partition).with("unattributed", List.of(range.first(), range.last() + 1)));
+            range = offsets.firstBetween(range.last() + 1, Long.MAX_VALUE);
+        }
     }
 
     long committedOffsetCount() {

@@ -32,6 +32,19 @@ public final class ModelledVerdicts {
 
     /** Returns the verdicts for all producers, followed by the verdicts for all groups. */
     public static List<VerdictSummary> check(File ledger, Map<String, ModelledTopic> topicsByName) throws Exception {
+        return check(ledger, topicsByName, List.of());
+    }
+
+    /** Also checks whether the program committed the input of a failed write. */
+    public static List<VerdictSummary> checkAsRelay(File ledger, Map<String, ModelledTopic> topicsByName)
+            throws Exception {
+        RelayCheck relay =
+                new RelayCheck(List.of(ledger), LedgerReader.read(ledger), input -> read(input, topicsByName));
+        return check(ledger, topicsByName, List.of(relay));
+    }
+
+    private static List<VerdictSummary> check(
+            File ledger, Map<String, ModelledTopic> topicsByName, List<RelayCheck> relays) throws Exception {
         List<VerdictSummary> summaries = new ArrayList<>();
 
         Map<List<String>, DeliveryChecker> checkers = new LinkedHashMap<>();
@@ -41,6 +54,9 @@ public final class ModelledVerdicts {
         }
         for (DeliveryChecker checker : checkers.values()) {
             read(checker, topicsByName);
+            for (RelayCheck relay : relays) {
+                relay.check(checker);
+            }
             summaries.add(summarize(checker.topic, wasTopicDeleted(checker, topicsByName), checker.verdict()));
         }
 

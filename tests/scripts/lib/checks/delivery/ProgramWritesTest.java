@@ -111,7 +111,7 @@ class ProgramWritesTest extends CheckerFixture {
         assertEquals(
                 List.of("1 write to t was rejected and never retried, and the program then committed 40 more offsets"),
                 verdict.notices());
-        assertTrue(verdict.limits().contains("the program committed 40 more offsets"), verdict.limits());
+        assertTrue(verdict.limits().contains("The broker rejected 1 record"), verdict.limits());
     }
 
     @Test

@@ -54,7 +54,7 @@ class FetchTrackerTest {
     void createTrackers() throws IOException {
         lines = new LedgerLines(directory.resolve("ledger"));
         Topics topics = new Topics(lookup);
-        consumers = new WitnessedConsumers("run", lines, topics);
+        consumers = new WitnessedConsumers("run", lines, topics, () -> 0);
         fetches = new FetchTracker(topics, consumers);
         commits = new CommitTracker(topics, consumers, transactions, lookup);
     }
@@ -77,7 +77,7 @@ class FetchTrackerTest {
         return values;
     }
 
-    private static FetchRequestData fetchRequest(int session, int epoch, Long... offsets) {
+    static FetchRequestData fetchRequest(int session, int epoch, Long... offsets) {
         var partitions = Stream.of(offsets)
                 .map(offset ->
                         new FetchRequestData.FetchPartition().setPartition(0).setFetchOffset(offset))
@@ -90,7 +90,7 @@ class FetchTrackerTest {
                 .setTopics(partitions.isEmpty() ? List.of() : List.of(topic));
     }
 
-    private static FetchResponseData fetchResponse(int session, long baseOffset, int recordCount) {
+    static FetchResponseData fetchResponse(int session, long baseOffset, int recordCount) {
         SimpleRecord[] records = IntStream.range(0, recordCount)
                 .mapToObj(i -> new SimpleRecord(("" + i).getBytes(StandardCharsets.UTF_8)))
                 .toArray(SimpleRecord[]::new);

@@ -35,7 +35,9 @@ class WitnessLedgerTest {
     Path directory;
 
     private static Batch batch() {
-        return new Batch(TOPIC, 0, (short) -1, new ProducerSequence(1, (short) 0, 0), new long[] {7}, new long[] {0});
+        long[] checksums = {7};
+        return new Batch(
+                TOPIC, 0, (short) -1, new ProducerSequence(1, (short) 0, 0), checksums, checksums, new long[] {0});
     }
 
     /** A new producer epoch aborts the open transaction, unless a commit was requested and its response was lost. */

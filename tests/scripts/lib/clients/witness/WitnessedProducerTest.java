@@ -27,7 +27,8 @@ class WitnessedProducerTest {
 
     private static Batch batch(int partition, int producerId, int sequence, long... checksums) {
         ProducerSequence producerSequence = new ProducerSequence(producerId, (short) 0, sequence);
-        return new Batch(TOPIC, partition, (short) -1, producerSequence, checksums, new long[checksums.length]);
+        return new Batch(
+                TOPIC, partition, (short) -1, producerSequence, checksums, checksums, new long[checksums.length]);
     }
 
     private static Batch nonIdempotentBatch(int partition, long... checksums) {

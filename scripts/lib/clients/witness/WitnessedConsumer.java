@@ -25,6 +25,7 @@ final class WitnessedConsumer {
     /** How many connections began to read each partition without continuing an earlier fetch. */
     private final Map<Partition, Integer> readerCounts = new HashMap<>();
 
+    private final Map<Partition, Long> firstOffsets = new HashMap<>();
     private final Map<Partition, GrowingRanges> delivered = new HashMap<>();
     private final Map<Partition, Long> offsetsAwaitingRecords = new HashMap<>();
 
@@ -51,8 +52,14 @@ final class WitnessedConsumer {
         }
     }
 
-    void addReader(Partition partition) {
+    void addReader(Partition partition, long offset) {
         readerCounts.merge(partition, 1, Integer::sum);
+        firstOffsets.putIfAbsent(partition, offset);
+    }
+
+    /** Returns the first fetch offset, unless several consumers may have read the partition. */
+    Optional<Long> onlyStart(Partition partition) {
+        return Optional.ofNullable(firstOffsets.get(partition)).filter(offset -> readerCounts.get(partition) == 1);
     }
 
     /**

@@ -164,7 +164,7 @@ final class WitnessedConsumers {
     /** If none of the client's groups is expected at this offset, any of them may be skipping records. */
     private void onJump(WitnessedConsumer consumer, Partition partition, long offset, FetchStart start) {
         if (start == FetchStart.FIRST) {
-            consumer.addReader(partition);
+            consumer.addReader(partition, offset);
         }
 
         List<WitnessedGroup> candidates = groupsOf(consumer);
@@ -241,12 +241,22 @@ final class WitnessedConsumers {
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
             if (isConsumerCommit(client, commit, partition)) {
+                offerStart(client, commit, partition);
                 group.recordGeneration(partition, commit.generation);
                 group.onCommitSent(partition, offset);
             } else {
                 group.onResetSent(partition, offset);
             }
         });
+    }
+
+    /** A consumer with manually assigned partitions may not name its group before its first commit. */
+    private void offerStart(Client client, Commit commit, Partition partition) {
+        if (commit.generation < 0) {
+            consumer(client)
+                    .onlyStart(partition)
+                    .ifPresent(offset -> group(commit.group).onPossibleStart(partition, offset, false));
+        }
     }
 
     synchronized void onCommitStored(Client client, Commit commit) {
@@ -282,6 +292,7 @@ final class WitnessedConsumers {
         consumer(producer).addGroup(commit.group);
         recordCommitTime();
         for (Partition partition : commit.offsets.keySet()) {
+            offerStart(producer, commit, partition);
             group(commit.group).recordGeneration(partition, commit.generation);
         }
 

@@ -289,7 +289,7 @@ class FetchTrackerTest {
         commit(APP, NO_GENERATION, 10, Errors.NONE);
         commit(APP, NO_GENERATION, 20, Errors.NONE);
 
-        assertEquals(List.of(List.of(10, 20)), ledgerValues("committed"));
+        assertEquals(List.of(List.of(0, 20)), ledgerValues("committed"));
     }
 
     @Test

@@ -249,7 +249,7 @@ final class ConsumerLedger {
                 && consumers.stream().anyMatch(consumer -> consumer.hasDeliveryWithoutTopicId(commits.topic));
     }
 
-    /** Reads a file that may contain several concatenated ledgers, each of which numbers its consumers from 1. */
+    /** Each ledger numbers its consumers from 1. */
     private void readFile(File file, Predicate<Object> isWantedRun) throws IOException {
         int earlierConsumers = consumers.size();
         boolean awaitsEndLine = false;
@@ -272,15 +272,7 @@ final class ConsumerLedger {
                     continue;
                 }
 
-                boolean startsLedger = fields.containsKey("ledger") && LedgerReader.number(fields, "consumer") == 1;
-                if (startsLedger) {
-                    if (awaitsEndLine) {
-                        reportMissingEnd(file);
-                    }
-                    earlierConsumers = consumers.size();
-                    awaitsEndLine = true;
-                }
-
+                awaitsEndLine |= fields.containsKey("ledger");
                 if (fields.containsKey("end")) {
                     awaitsEndLine = false;
                     firstDeliveryMicros = LedgerReader.number(fields, "firstDelivery");
@@ -294,12 +286,9 @@ final class ConsumerLedger {
         }
 
         if (awaitsEndLine) {
-            reportMissingEnd(file);
+            problems.add(
+                    "the ledger " + file + " is unfinished, because the witness proxy was killed or is still running");
         }
-    }
-
-    private void reportMissingEnd(File file) {
-        problems.add("the ledger " + file + " is unfinished, because the witness proxy was killed or is still running");
     }
 
     /**

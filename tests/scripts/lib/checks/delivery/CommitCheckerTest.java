@@ -31,7 +31,7 @@ class CommitCheckerTest {
     private CommitChecker checkerFor(String... lines) throws IOException {
         Path file = directory.resolve("ledger");
         Files.writeString(file, String.join("", lines));
-        ConsumerLedger ledger = ConsumerLedger.read(List.of(file.toFile()));
+        ConsumerLedger ledger = ConsumerLedger.read(JoinedLedgers.separate(List.of(file.toFile())));
         return new CommitChecker(ledger.commits().get(0), ledger);
     }
 
@@ -173,7 +173,7 @@ class CommitCheckerTest {
             MEMBERSHIP.formatted(1, "other"),
             DELIVERED.formatted(1, 0, 100),
             END,
-            HEADER.formatted(1),
+            HEADER.formatted(1).replace("\"run\":\"", "\"run\":\"later"),
             MEMBERSHIP.formatted(1, "g"),
             DELIVERED.formatted(1, 50, 100),
             COMMITTED.formatted(0, 100),

@@ -28,6 +28,7 @@ import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.LedgerKind;
+import scripts.lib.checks.delivery.LedgersByKind;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.delivery.TopicFilter;
@@ -139,7 +140,7 @@ public class CheckDelivery implements Callable<Integer> {
         word.requireUsable(word.stored != null);
         if (word.stored != null) return checkWord();
         Cli.require(since == null, "--since works only with --stored, because a ledger identifies its own records.");
-        Map<LedgerKind, List<File>> ledgers = LedgerKind.sort(files());
+        Map<LedgerKind, List<File>> ledgers = LedgersByKind.sort(files());
         if (ledgers.keySet().equals(Set.of(LedgerKind.LOAD)) && eventsFrom != null) {
             throw new Cli.Exit(
                     2,
@@ -182,7 +183,7 @@ public class CheckDelivery implements Callable<Integer> {
     private List<Verdict<?>> checkEachKind(Map<LedgerKind, List<File>> ledgers) throws Exception {
         List<Verdict<?>> verdicts = new ArrayList<>();
         List<Cli.Exit> problems = new ArrayList<>();
-        for (var entry : LedgerKind.divide(topics.filter(), ledgers).entrySet()) {
+        for (var entry : LedgersByKind.divide(topics.filter(), ledgers).entrySet()) {
             try {
                 verdicts.addAll(check(entry.getKey(), ledgers.get(entry.getKey()), entry.getValue()));
             } catch (Cli.Exit noVerdict) {

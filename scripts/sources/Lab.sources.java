@@ -26,7 +26,6 @@
 //SOURCES ../lib/analysis/report/LivePage.java
 //SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
-//SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java

@@ -5,7 +5,6 @@
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
-//SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/LogPart.java

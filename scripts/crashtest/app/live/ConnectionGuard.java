@@ -182,7 +182,7 @@ final class ConnectionGuard {
         Cli.Exit exit = new Cli.Exit(
                 Cli.REFUSED,
                 beginning + String.join(" and ", addresses) + problem + " If the connection is intended, add " + options
-                        + ".");
+                        + ". A host name works too.");
 
         refusedAddress = Optional.of(addresses.get(0));
         refusal = Optional.of(exit);

@@ -20,7 +20,8 @@ import scripts.lib.core.util.Await;
  *
  * <p>A connection for one record can be too short for the {@link ConnectionGuard}. The kernel still lists it after it
  * has closed, but without its process. Such a connection counts as the application's if it follows a record, and no
- * further one appears while the input pauses. Unless its port is a database's, it must follow the second record too.
+ * further one appears while the input pauses. It must follow the second record too, unless its server is a
+ * database that no other program has just used.
  */
 final class FirstRecords {
     private static final Duration REACTION_TIME = Duration.ofSeconds(1);
@@ -34,7 +35,7 @@ final class FirstRecords {
     private final ServerPolicy policy;
     private final LongSupplier outputSize;
 
-    /** Each connection is identified by its two ends. */
+    /** The connections that have closed, or that were open before a record. Each is identified by its two ends. */
     private final Set<List<InetSocketAddress>> knownConnections = new HashSet<>();
 
     private Set<InetSocketAddress> suspects = Set.of();
@@ -91,12 +92,13 @@ final class FirstRecords {
 
     private void sendFirst(Runnable send) throws InterruptedException {
         guard.inspect();
+        Set<InetSocketAddress> usedBefore = pollClosed();
         suspects = watchReactionTo(send);
         if (!suspects.isEmpty()) {
             suspects.removeAll(watch(REACTION_TIME, () -> false));
         }
         refuseIfAny(suspects.stream()
-                .filter(server -> policy.accessTo(server, true) == Access.FORBIDDEN)
+                .filter(server -> !usedBefore.contains(server) && policy.accessTo(server, true) == Access.FORBIDDEN)
                 .toList());
     }
 
@@ -108,7 +110,7 @@ final class FirstRecords {
     }
 
     private Set<InetSocketAddress> watchReactionTo(Runnable send) throws InterruptedException {
-        pollClosed();
+        TcpSockets.includingClosed().forEach(socket -> knownConnections.add(List.of(socket.local(), socket.remote())));
         long sizeBefore = outputSize.getAsLong();
         send.run();
 
@@ -129,11 +131,11 @@ final class FirstRecords {
         return servers;
     }
 
-    /** Returns the destinations of the connections that have both opened and closed since the previous call. */
+    /** Returns the destinations of the connections that have opened since the last record, and have now closed. */
     private Set<InetSocketAddress> pollClosed() {
         Set<InetSocketAddress> servers = new HashSet<>();
         for (TcpSockets.TcpSocket socket : TcpSockets.includingClosed()) {
-            if (knownConnections.add(List.of(socket.local(), socket.remote())) && socket.isClosed()) {
+            if (socket.isClosed() && knownConnections.add(List.of(socket.local(), socket.remote()))) {
                 servers.add(socket.remote());
             }
         }

@@ -18,19 +18,23 @@ final class MentionedServers {
      */
     static final Set<Integer> DATABASE_PORTS = Set.of(5432, 3306, 6379, 27017, 1433, 1521, 9042, 9200, 5672);
 
-    private static final Map<String, Integer> PORTS_BY_SCHEME = Map.of(
-            "http", 80,
-            "https", 443,
-            "postgres", 5432,
-            "postgresql", 5432,
-            "mysql", 3306,
-            "mariadb", 3306,
-            "redis", 6379,
-            "mongodb", 27017);
+    private static final Map<String, Integer> PORTS_BY_SCHEME = Map.ofEntries(
+            Map.entry("http", 80),
+            Map.entry("https", 443),
+            Map.entry("postgres", 5432),
+            Map.entry("postgresql", 5432),
+            Map.entry("mysql", 3306),
+            Map.entry("mariadb", 3306),
+            Map.entry("sqlserver", 1433),
+            Map.entry("redis", 6379),
+            Map.entry("rediss", 6379),
+            Map.entry("amqp", 5672),
+            Map.entry("amqps", 5671),
+            Map.entry("mongodb", 27017));
 
     private static final String HOST = "(?:\\[([0-9a-fA-F:.]+)]|(\\w[\\w.-]*+))";
     private static final Pattern URL = Pattern.compile("(jdbc:\\w+(?::\\w+)?|"
-            + String.join("|", PORTS_BY_SCHEME.keySet()) + ")://(?:[^\\s/]*@)?" + HOST + "(\\S*)");
+            + String.join("|", PORTS_BY_SCHEME.keySet()) + ")(?:\\+\\w+)?://(?:[^\\s/]*@)?" + HOST + "(\\S*)");
     private static final Pattern HOST_OPTION =
             Pattern.compile("(?:(?<!\\S)-h +|--host +|(?i:host)=)['\"]?" + HOST + "(?!:)");
     private static final Pattern PORT_OPTION =
@@ -61,7 +65,7 @@ final class MentionedServers {
         return found;
     }
 
-    /** Returns each HOST:PORT, and each host as in "-h HOST" with the command's ports or else a database's default. */
+    /** Returns each HOST:PORT, and each host as in "-h HOST" with the command's ports or the databases' defaults. */
     List<ServerAddress> asAddresses() {
         List<Integer> given = PORT_OPTION
                 .matcher(command)
@@ -69,11 +73,14 @@ final class MentionedServers {
                 .map(port -> Integer.valueOf(port.group(1)))
                 .filter(port -> port <= WitnessProxy.MAX_PORT)
                 .toList();
-        List<Integer> ports = given.isEmpty() ? List.copyOf(DATABASE_PORTS) : given;
-        Stream<ServerAddress> hosts = HOST_OPTION
-                .matcher(command)
-                .results()
-                .flatMap(host -> ports.stream().map(port -> new ServerAddress(hostOf(host, 1), port)));
+        List<Integer> all =
+                Stream.concat(given.stream(), DATABASE_PORTS.stream()).toList();
+
+        // Among variables, a port such as SERVER_PORT may have nothing to do with the host.
+        Stream<ServerAddress> hosts = HOST_OPTION.matcher(command).results().flatMap(host -> {
+            List<Integer> ports = host.group().startsWith("-") && !given.isEmpty() ? given : all;
+            return ports.stream().map(port -> new ServerAddress(hostOf(host, 1), port));
+        });
         return Stream.concat(ServerAddress.findIn(command).stream(), hosts).toList();
     }
 

@@ -33,6 +33,9 @@ final class ServerPolicy {
     /** The brokers of another cluster that the output command names or reads. */
     private final Set<ServerAddress> sinkBrokers = ConcurrentHashMap.newKeySet();
 
+    /** A name may resolve to other addresses later, while a connection to an earlier one is still open. */
+    private final Set<InetSocketAddress> onceAllowed = ConcurrentHashMap.newKeySet();
+
     ServerPolicy(AppSetup setup, String ownBootstrap, Predicate<InetAddress> isOnThisMachine) {
         this.isOnThisMachine = isOnThisMachine;
         ownBrokers = ServerAddress.findIn(ownBootstrap);
@@ -83,7 +86,8 @@ final class ServerPolicy {
 
     /** @param usesOwnCluster true if the application has connected to crash-test's cluster */
     Access accessTo(InetSocketAddress destination, boolean usesOwnCluster) {
-        if (isAmong(allowed, destination)) {
+        if (onceAllowed.contains(destination) || isAmong(allowed, destination)) {
+            onceAllowed.add(destination);
             return Access.ALLOWED;
         }
 

@@ -71,7 +71,8 @@ record WitnessedLine(
                     partition,
                     line.get("offset") instanceof Number offset ? offset.longValue() : NO_OFFSET,
                     timeMicros,
-                    timeMicros - Math.max(0, LedgerReader.number(line, "latencyUs")),
+                    timeMicros
+                            - (line.get("latencyUs") instanceof Number latency ? Math.max(0, latency.longValue()) : 0),
                     Outcome.parse(line),
                     Boolean.TRUE.equals(line.get("reusedNumber")),
                     line.get("commits") instanceof Number commits ? commits.longValue() : 0,

@@ -59,7 +59,9 @@ final class EarlierRuns {
         return Optional.of("an earlier run may have written the records of "
                 + Quantity.plain(older.size(), "reported ID") + " in " + topic + ", such as "
                 + ReportedRecords.abbreviate(example.id) + " with the timestamp "
-                + Instant.ofEpochMilli(proofMs(example)) + " (pass the time at which the program started to --since)");
+                + Instant.ofEpochMilli(proofMs(example))
+                + " (pass the program's start time to --since, or 1970-01-01T00:00Z if the program sets old"
+                + " timestamps)");
     }
 
     /** Returns the timestamp of the oldest record that the ID's reports need. */
@@ -71,8 +73,8 @@ final class EarlierRuns {
     private long estimateStartMs(List<ReportedRecord> found, LogFiles.Origin log) {
         long lastMs =
                 found.stream().mapToLong(record -> newestMs[record.index]).max().orElseThrow();
-        if (lastMs < log.existedAtMs() - LONG_PAUSE_MS) {
-            return log.existedAtMs();
+        if (lastMs < log.writtenAtMs() - LONG_PAUSE_MS) {
+            return log.writtenAtMs();
         }
 
         // Rotated files are often passed newest first, so each file's first ID may be the run's first.

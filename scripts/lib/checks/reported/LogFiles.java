@@ -3,10 +3,7 @@ package scripts.lib.checks.reported;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +21,10 @@ public final class LogFiles {
     /**
      * The evidence of when a finished log was written.
      *
-     * @param existedAtMs the earliest time at which one of the files is known to have existed
+     * @param writtenAtMs when the oldest file was last written; a file that was overwritten keeps its creation time
      * @param firstIndexes the index of the first ID in each file
      */
-    public record Origin(long existedAtMs, List<Integer> firstIndexes) {}
+    public record Origin(long writtenAtMs, List<Integer> firstIndexes) {}
 
     /** Reads each file once, and marks the input as incomplete if a rotated part of one of the logs wasn't named. */
     public static Origin readAll(List<File> logs, ReportedRecords reported) throws IOException {
@@ -40,16 +37,14 @@ public final class LogFiles {
             }
         }
 
-        long existedAtMs = System.currentTimeMillis();
+        long writtenAtMs = System.currentTimeMillis();
         for (File log : logs) {
             if (isRegularFile(log)) {
                 requireRotatedFiles(log, readFiles, reported);
-                FileTime created = Files.readAttributes(log.toPath(), BasicFileAttributes.class)
-                        .creationTime();
-                existedAtMs = Math.min(existedAtMs, Math.min(created.toMillis(), log.lastModified()));
+                writtenAtMs = Math.min(writtenAtMs, log.lastModified());
             }
         }
-        return new Origin(existedAtMs, firstIndexes);
+        return new Origin(writtenAtMs, firstIndexes);
     }
 
     private static boolean isRegularFile(File log) {

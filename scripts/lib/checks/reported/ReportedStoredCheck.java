@@ -48,6 +48,8 @@ public final class ReportedStoredCheck {
     /** Records with an earlier timestamp belong to another run. */
     private long sinceMs;
 
+    private boolean hasIgnoredRecords;
+
     /** Is present if nothing says when the program started. */
     private Optional<LogFiles.Origin> undatedLog = Optional.empty();
 
@@ -162,6 +164,10 @@ public final class ReportedStoredCheck {
             }
         } else if (!isEveryTopicUnreadable()) {
             readTailsIfRecordsAreMissing();
+            if (hasIgnoredRecords && scans.stream().noneMatch(scan -> scan.matches.hasMatches())) {
+                caveats.add("every record's timestamp is before --since, so either all records are lost, the time is"
+                        + " wrong, or the program sets old timestamps");
+            }
             compareCounts();
             for (TopicScan scan : scans) {
                 undatedLog
@@ -328,6 +334,7 @@ public final class ReportedStoredCheck {
         @Override
         void onRecord(int partition, long offset, long timestampMs, RecordContent content) {
             if (timestampMs >= 0 && timestampMs < sinceMs) {
+                hasIgnoredRecords = true;
                 return;
             }
 

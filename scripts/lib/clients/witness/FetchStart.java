@@ -4,9 +4,16 @@ package scripts.lib.clients.witness;
 enum FetchStart {
     FIRST,
 
+    /** The first fetch, while another open connection with this client ID has read the partition from this broker. */
+    BESIDE_ANOTHER,
+
     /** The offset is beyond everything that the connection has requested or received. */
     JUMP,
 
     /** The consumer continues to read, or goes back. */
-    CONTINUED
+    CONTINUED;
+
+    boolean isFirst() {
+        return this == FIRST || this == BESIDE_ANOTHER;
+    }
 }

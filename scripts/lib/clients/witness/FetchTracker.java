@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.net.Socket;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,26 +27,46 @@ final class FetchTracker {
     /** All connections share the sessions, because a session outlives its connection. */
     private final Map<Integer, Map<Partition, Long>> fetchOffsetsBySession;
 
+    /** The connection that has last begun to read each partition. All connections share this map too. */
+    private final Map<Source, Socket> latestReaders;
+
+    private final Socket socket;
+
+    /** The proxy has a port for each broker. */
+    private record Source(String clientId, Partition partition, int port) {}
+
     /** The highest offset that this connection has reached in each partition. A connection has only one consumer. */
     private final Map<Partition, Long> reachedOffsets = new ConcurrentHashMap<>();
 
     FetchTracker(Topics topics, WitnessedConsumers consumers) {
-        this(topics, consumers, Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Integer, Map<Partition, Long>> eldest) {
-                return size() > MAX_SESSIONS;
-            }
-        }));
+        this(
+                topics,
+                consumers,
+                Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+                    @Override
+                    protected boolean removeEldestEntry(Map.Entry<Integer, Map<Partition, Long>> eldest) {
+                        return size() > MAX_SESSIONS;
+                    }
+                }),
+                new ConcurrentHashMap<>(),
+                new Socket());
     }
 
-    private FetchTracker(Topics topics, WitnessedConsumers consumers, Map<Integer, Map<Partition, Long>> sessions) {
+    private FetchTracker(
+            Topics topics,
+            WitnessedConsumers consumers,
+            Map<Integer, Map<Partition, Long>> sessions,
+            Map<Source, Socket> latestReaders,
+            Socket socket) {
         this.topics = topics;
         this.consumers = consumers;
         fetchOffsetsBySession = sessions;
+        this.latestReaders = latestReaders;
+        this.socket = socket;
     }
 
-    FetchTracker forConnection() {
-        return new FetchTracker(topics, consumers, fetchOffsetsBySession);
+    FetchTracker forConnection(Socket client) {
+        return new FetchTracker(topics, consumers, fetchOffsetsBySession, latestReaders, client);
     }
 
     ResponseHandler onFetch(Client client, FetchRequestData request) {
@@ -56,7 +77,7 @@ final class FetchTracker {
                 listedOffsets.put(partition, entry.fetchOffset());
             }
         }
-        consumers.onFetch(client, listedOffsets, this::advanceTo);
+        consumers.onFetch(client, listedOffsets, (partition, offset) -> advanceTo(client, partition, offset));
 
         Map<Partition, Long> fetchOffsets = sessionFor(request);
         fetchOffsets.putAll(listedOffsets);
@@ -69,11 +90,12 @@ final class FetchTracker {
         return response -> onResponse(client, fetchOffsets, (FetchResponseData) response);
     }
 
-    private FetchStart advanceTo(Partition partition, long offset) {
+    private FetchStart advanceTo(Client client, Partition partition, long offset) {
         Long reached = reachedOffsets.get(partition);
         reachedOffsets.merge(partition, offset, Math::max);
         if (reached == null) {
-            return FetchStart.FIRST;
+            Socket other = latestReaders.put(new Source(client.id(), partition, socket.getLocalPort()), socket);
+            return other == null || other.isClosed() ? FetchStart.FIRST : FetchStart.BESIDE_ANOTHER;
         }
         return offset > reached ? FetchStart.JUMP : FetchStart.CONTINUED;
     }

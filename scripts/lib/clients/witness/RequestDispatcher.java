@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.net.Socket;
 import java.util.Set;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -49,8 +50,8 @@ record RequestDispatcher(
     }
 
     @Override
-    public TrafficObserver forConnection() {
-        return new RequestDispatcher(activity, topics, ledger, fetches.forConnection(), commits);
+    public TrafficObserver forConnection(Socket client) {
+        return new RequestDispatcher(activity, topics, ledger, fetches.forConnection(client), commits);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.net.Socket;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
@@ -16,7 +17,7 @@ public interface TrafficObserver {
     default void onConnect() {}
 
     /** Returns the observer for the requests of one new connection. */
-    default TrafficObserver forConnection() {
+    default TrafficObserver forConnection(Socket client) {
         return this;
     }
 

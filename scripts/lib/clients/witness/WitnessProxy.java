@@ -179,7 +179,8 @@ public final class WitnessProxy implements AutoCloseable {
         String proxyHost = access.map(ProxyAccess::host).orElseGet(client.getLocalAddress()::getHostAddress);
         AddressRewriter rewriter =
                 new AddressRewriter((host, port) -> new AddressRewriter.Address(proxyHost, proxyPortFor(host, port)));
-        ProxyConnection connection = new ProxyConnection(client, broker, rewriter, observer.forConnection(), faults);
+        ProxyConnection connection =
+                new ProxyConnection(client, broker, rewriter, observer.forConnection(client), faults);
         synchronized (connections) {
             if (bootstrapListener.isClosed()) {
                 connection.close();

@@ -138,13 +138,19 @@ final class WitnessedConsumers {
         fetchOffsets.forEach((partition, offset) -> {
             boolean isNewPosition = consumer.onFetch(partition, offset);
             FetchStart start = connection.apply(partition, offset);
-            if (isNewPosition && start != FetchStart.CONTINUED) {
-                onJump(consumer, partition, offset, start);
+
+            // A consumer that follows a new leader continues at a known position, but so may one that skips records.
+            // With several groups, that shows as a missing delivery.
+            boolean hasRival =
+                    start == FetchStart.BESIDE_ANOTHER || (start == FetchStart.JUMP && consumer.isShared(partition));
+            if ((isNewPosition && start != FetchStart.CONTINUED)
+                    || (hasRival && consumer.onlyGroup().isPresent())) {
+                onJump(consumer, partition, offset, start.isFirst() ? FetchStart.FIRST : start);
             }
             if (isNewPosition) {
                 onNewPosition(consumer, partition, offset);
             }
-            if (start == FetchStart.FIRST) {
+            if (start.isFirst()) {
                 groupsOf(consumer).forEach(group -> group.onPossibleStart(partition, offset, isNewPosition));
             }
         });

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.BoundedInputStream;
 
-/** One of several files that were concatenated. {@link TextFile} opens it as if it were still a file of its own. */
+/** One of several files that were concatenated. TextFile opens it as if it were still a file of its own. */
 public final class FilePart extends File {
     private static final long serialVersionUID = 1;
 
@@ -24,8 +24,12 @@ public final class FilePart extends File {
         this.end = end;
     }
 
-    InputStream open() throws IOException {
-        InputStream in = TextFile.openWithoutLimit(whole);
+    File whole() {
+        return whole;
+    }
+
+    /** Selects this part from the text of the whole file. */
+    InputStream cutFrom(InputStream in) throws IOException {
         IOUtils.skipFully(in, start);
         return BoundedInputStream.builder()
                 .setInputStream(in)

@@ -55,7 +55,7 @@ public final class TextFile {
     /** Like {@link #open}, for a caller that never keeps a whole line. */
     public static InputStream openWithoutLimit(File file) throws IOException {
         if (file instanceof FilePart part) {
-            return part.open();
+            return part.cutFrom(openWithoutLimit(part.whole()));
         }
         return toUtf8(file.isFile() ? new FileInputStream(file) : pipeFor(file).open());
     }

@@ -33,6 +33,8 @@ class ServerPolicyTest {
         [::ffff:203.0.113.7]:9092  | --allow-address  | 203.0.113.7:9092                 | ALLOWED
         [2001:db8:0:0:0:0:0:7]:80  | --allow-address  | [2001:db8::7]:80                 | ALLOWED
         203.0.113.7:6379           | --allow-address  | 203.0.113.7:5432                 | FORBIDDEN
+        203.0.113.7:5432           | command          | postgresql+psycopg2://203.0.113.7/db | ALLOWED
+        203.0.113.7:5432           | command          | env PORT=8080 DB_HOST=203.0.113.7 | ALLOWED
         203.0.113.7:5432           | command          | jdbc:postgresql://203.0.113.7/db | ALLOWED
         203.0.113.7:3306           | command          | mysql://me:pw@203.0.113.7/a      | ALLOWED
         203.0.113.7:6379           | command          | mysql://203.0.113.7/a            | FORBIDDEN

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the part of the log that the check of a group reads, and how it reports the result. */
 class GroupReportTest extends LedgerFixture {
     private CommitChecker group(String... lines) throws Exception {
-        ConsumerLedger ledger = ConsumerLedger.read(List.of(ledger(CONSUMER, String.join("\n", lines), CONSUMERS_END)));
+        ConsumerLedger ledger = ConsumerLedger.read(
+                JoinedLedgers.separate(List.of(ledger(CONSUMER, String.join("\n", lines), CONSUMERS_END))));
         return new CommitChecker(ledger.commits().get(0), ledger);
     }
 
@@ -129,7 +130,7 @@ class GroupReportTest extends LedgerFixture {
     void anAppendedLedgerDoesNotFinishThePreviousOne() throws Exception {
         assertContains(
                 "is unfinished",
-                group(delivered("t", 0, 2), committed("t", 0, 2), CONSUMER)
+                group(delivered("t", 0, 2), committed("t", 0, 2), CONSUMER.replace("'run':'", "'run':'later"))
                         .verdict()
                         .sentence());
     }

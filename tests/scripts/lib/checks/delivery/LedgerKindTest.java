@@ -43,8 +43,8 @@ class LedgerKindTest {
         File witness = file(WITNESS);
         File load = file(LOAD);
 
-        var ledgers = LedgerKind.sort(List.of(witness, producer, load, producer));
-        var filters = LedgerKind.divide(new TopicFilter(Set.of("orders", "load")), ledgers);
+        var ledgers = LedgersByKind.sort(List.of(witness, producer, load, producer));
+        var filters = LedgersByKind.divide(new TopicFilter(Set.of("orders", "load")), ledgers);
 
         assertEquals(
                 Map.of(
@@ -57,7 +57,7 @@ class LedgerKindTest {
                 ledgers);
         assertEquals(Set.of(LedgerKind.PRODUCER, LedgerKind.LOAD), filters.keySet());
         assertEquals(Set.of("load"), filters.get(LedgerKind.LOAD).explicitTopics());
-        assertThrows(Cli.Exit.class, () -> LedgerKind.divide(new TopicFilter(Set.of("typo")), ledgers));
+        assertThrows(Cli.Exit.class, () -> LedgersByKind.divide(new TopicFilter(Set.of("typo")), ledgers));
     }
 
     private static List<String> separate(File... files) throws Exception {

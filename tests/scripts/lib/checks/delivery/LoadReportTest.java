@@ -18,7 +18,9 @@ import scripts.lib.checks.log.ModelledTopic.Row;
 class LoadReportTest extends LedgerFixture {
     private LoadChecker loadCheck(String... runs) throws Exception {
         Map<String, LoadChecker> checkers = new HashMap<>();
-        LoadLedger.read(ledger(runs), checkers);
+        for (File part : JoinedLedgers.separate(List.of(ledger(runs)))) {
+            LoadLedger.read(part, checkers);
+        }
         return checkers.get("t");
     }
 

@@ -67,7 +67,8 @@ class EarlierRunsTest {
 
         assertEquals(Result.INCOMPLETE, undated.outcome().result());
         assertTrue(undated.sentence().contains("--since"), undated.sentence());
-        assertEquals(Result.FAIL, dated.outcome().result());
+        assertEquals(
+                last == 0 ? Result.INCOMPLETE : Result.FAIL, dated.outcome().result());
         assertEquals(20 - (last - first + 1), dated.count(ReportedAnomaly.NOT_STORED));
     }
 

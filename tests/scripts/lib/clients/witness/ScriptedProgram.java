@@ -2,6 +2,7 @@ package scripts.lib.clients.witness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ final class ScriptedProgram {
     final class Reader {
         private final Client client;
         private final String group;
-        private final FetchTracker connection = fetches.forConnection();
+        private final Socket socket = new Socket();
+        private final FetchTracker connection = fetches.forConnection(socket);
 
         private Reader(String clientId, String group) {
             this.client = new Client(clientId, "");
@@ -54,6 +56,11 @@ final class ScriptedProgram {
                     .onFetch(client, FetchTrackerTest.fetchRequest(0, -1, (long) startOffset))
                     .onResponse(FetchTrackerTest.fetchResponse(0, startOffset, endOffset - startOffset));
             return this;
+        }
+
+        Reader reconnect() throws Exception {
+            socket.close();
+            return new Reader(client.id(), group);
         }
 
         Reader commit(long offset) {

@@ -98,6 +98,26 @@ class SharedClientIdTest {
         expect(result);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0, pass", "0, 50, incomplete", "20, 50, incomplete"})
+    void aConsumerWithoutAGroupThatStopsWhereTheGroupContinues(int read, int next, String result) throws Exception {
+        Reader billing = program.join("app", "billing", 0);
+        program.assign("app").read(0, 50);
+        if (read > 0) {
+            billing.read(0, read);
+        }
+        billing.read(next, 100).commit(100);
+
+        expect(result);
+    }
+
+    @Test
+    void aConsumerMayReconnect() throws Exception {
+        program.join("app", "billing", 0).read(0, 50).reconnect().read(50, 100).commit(100);
+
+        expect("pass");
+    }
+
     @Test
     void instancesOfOneGroupMayShareAClientId() throws Exception {
         program.join("app", "billing", 0).read(0, 60).commit(30);

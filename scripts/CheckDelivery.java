@@ -175,6 +175,9 @@ public class CheckDelivery implements Callable<Integer> {
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         LogFiles.Origin log = LogFiles.readAll(files(), said);
+        if (since == null) {
+            common.say("If the program has used the same IDs before, pass its start time to --since.");
+        }
         return runAndPrint(() -> List.of(ReportedStoredCheck.runOnLog(
                 ResultWriter.recordingIn(common), said, word.recordId(), where, log, Optional.ofNullable(since))));
     }

@@ -19,6 +19,8 @@ final class EarlierRuns {
     /** Neither a retry nor the difference between two clocks is expected to be longer than this. */
     private static final long LONG_PAUSE_MS = Duration.ofHours(1).toMillis();
 
+    private static final long MIN_RESTART_MS = 500;
+
     private final ReportedRecords reported;
 
     // Both arrays are indexed by ReportedRecord.index.
@@ -55,13 +57,11 @@ final class EarlierRuns {
             return Optional.empty();
         }
 
-        ReportedRecord example = older.get(0);
         return Optional.of("an earlier run may have written the records of "
-                + Quantity.plain(older.size(), "reported ID") + " in " + topic + ", such as "
-                + ReportedRecords.abbreviate(example.id) + " with the timestamp "
-                + Instant.ofEpochMilli(proofMs(example))
-                + " (pass the program's start time to --since, or 1970-01-01T00:00Z if the program sets old"
-                + " timestamps)");
+                + Quantity.plain(older.size(), "reported ID")
+                + " in " + topic + ", such as " + ReportedRecords.abbreviate(older.get(0).id) + ", which predate "
+                + Instant.ofEpochMilli(startMs) + " (pass the program's start time to --since, or 1970-01-01T00:00Z if"
+                + " the program sets old timestamps)");
     }
 
     /** Returns the timestamp of the oldest record that the ID's reports need. */
@@ -102,9 +102,15 @@ final class EarlierRuns {
                 .filter(isLater.and(record -> oldestMs[record.index] < repeatMs))
                 .count();
 
-        boolean followsPause = found.stream()
-                .mapToLong(record -> isLater.test(record) ? oldestMs[record.index] : newestMs[record.index])
-                .noneMatch(timeMs -> timeMs < repeatMs && timeMs >= repeatMs - LONG_PAUSE_MS);
-        return 2 * repeated >= found.size() || (2 * repeated > later && followsPause);
+        long pauseMs = repeatMs
+                - found.stream()
+                        .mapToLong(record -> isLater.test(record) ? oldestMs[record.index] : newestMs[record.index])
+                        .filter(timeMs -> timeMs < repeatMs)
+                        .max()
+                        .orElse(repeatMs);
+
+        // A single repeat is more likely a retry of the last record than all that a second run has stored.
+        boolean followsRestart = pauseMs > (repeated == 1 ? LONG_PAUSE_MS : MIN_RESTART_MS);
+        return 2 * repeated >= found.size() || (2 * repeated > later && followsRestart);
     }
 }

@@ -54,7 +54,9 @@ class EarlierRunsTest {
         "11, 20, 86400, 1, 10",
         "1, 20, 5, 1, 19",
         "1, 20, 5, 1, 2",
-        "1, 20, 5, 6, 20"
+        "1, 20, 5, 6, 20",
+        "1, 20, 5, 13, 20",
+        "1, 20, 5, 2, 10"
     })
     void anEarlierRunDoesNotProveTodaysDelivery(int oldFirst, int oldLast, long ageSeconds, int first, int last)
             throws Exception {
@@ -82,7 +84,7 @@ class EarlierRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8, 10, 30", "17, 20, 30", "10, 10, 7200"})
+    @CsvSource({"8, 10, 30", "20, 20, 30", "10, 10, 7200"})
     void retriesPass(int firstRetried, int lastBeforeOutage, long outageSeconds) throws Exception {
         write(1, lastBeforeOutage, outageSeconds);
         write(firstRetried, 20, 0);

@@ -137,6 +137,9 @@ class Bench implements Callable<Integer> {
             description = "Run only these rows of the workloads benchmark, such as tls,small.")
     List<String> workloadNames = new ArrayList<>();
 
+    @Option(names = "--copy", description = "In the workloads benchmark, also run a copy of PerfTest.java.")
+    boolean includesCopy;
+
     @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
     String labOptions;
 
@@ -241,7 +244,7 @@ class Bench implements Callable<Integer> {
             return 2;
         }
 
-        new WorkloadComparison(commands, rounds)
+        new WorkloadComparison(commands, rounds, includesCopy)
                 .compare(Workload.ALL.stream()
                         .filter(workload -> workloadNames.isEmpty() || workloadNames.contains(workload.name()))
                         .toList());

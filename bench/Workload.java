@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * One row of the comparison with Apache's load tests. Both tools get the same options.
  *
- * @param properties the producer's properties, separated by spaces
+ * @param properties the producer's properties, separated by spaces, which further options may follow
  */
 record Workload(
         String name, Kind kind, PlainBroker.Listener listener, int records, int recordBytes, String properties) {
@@ -16,6 +16,7 @@ record Workload(
     }
 
     private static final String BATCHES = "batch.size=65536 linger.ms=10 acks=1";
+    private static final String KEYS = " --key-distribution random --record-key-range 10000";
     private static final int FIXED_RECORDS_PER_SECOND = 10_000;
     private static final int WARMUP_RECORDS = 50_000;
 
@@ -25,6 +26,7 @@ record Workload(
             producer("large", PlainBroker.Listener.PLAINTEXT, 10_000, 100_000, BATCHES),
             producer("tls", PlainBroker.Listener.SSL, 1_000_000, 1_000, BATCHES),
             producer("sasl-tls", PlainBroker.Listener.SASL_SSL, 1_000_000, 1_000, BATCHES),
+            producer("keyed", PlainBroker.Listener.PLAINTEXT, 1_000_000, 1_000, BATCHES + KEYS),
             compressed("lz4", 1_000_000),
             compressed("zstd", 500_000),
             compressed("gzip", 200_000),

@@ -33,10 +33,12 @@ final class WorkloadComparison {
 
     private final Commands commands;
     private final int rounds;
+    private final boolean includesCopy;
 
-    WorkloadComparison(Commands commands, int rounds) {
+    WorkloadComparison(Commands commands, int rounds, boolean includesCopy) {
         this.commands = commands;
         this.rounds = rounds;
+        this.includesCopy = includesCopy;
     }
 
     void compare(List<Workload> workloads) throws Exception {
@@ -59,6 +61,7 @@ final class WorkloadComparison {
         loads.watch(lines.get(Tool.CATALOG));
 
         List<Tool> order = new ArrayList<>(lines.keySet());
+        order.removeIf(tool -> tool == Tool.COPY && !includesCopy);
         List<Map<Tool, Run>> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             Map<Tool, Run> runs = new EnumMap<>(Tool.class);

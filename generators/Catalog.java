@@ -28,6 +28,12 @@ final class Catalog {
     /** A collector lets garbage fill the initial heap, which by default grows with the machine. OpenJ9 rejects 0. */
     private static final List<String> SMALL_INITIAL_HEAP = List.of("-XX:InitialRAMPercentage=0.2");
 
+    /**
+     * Apache's tools have a heap of 512 MB, even on a machine with 1 GB. The limit keeps the object pointers
+     * compressed.
+     */
+    private static final List<String> LARGE_MAX_HEAP = List.of("-XX:MaxRAMPercentage=65", "-XX:ErgoHeapSizeLimit=31g");
+
     /** G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. */
     private static final List<String> G1 = List.of(
             Jvm.IGNORE_UNKNOWN_OPTIONS,
@@ -39,14 +45,29 @@ final class Catalog {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:G1ExpandByPercentOfAvailable=0",
-            "-XX:SurvivorRatio=2");
+            "-XX:MaxTenuringThreshold=0");
+
+    /**
+     * Only C2 uses the processor's instructions for AES-GCM. Each call handles 16 kB, so by its count of calls the JVM
+     * would notice these classes only after tens of megabytes.
+     */
+    private static final List<String> EARLY_TLS_COMPILATION = join(
+            List.of("-XX:CompileCommand=quiet"),
+            Stream.of("CounterMode", "GCTR", "GHASH")
+                    .map(type ->
+                            "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider." + type + "::*,0.002")
+                    .toList());
+
+    /** Huge pages save page faults, and shorten the collections while a producer's buffer is full. */
+    private static final List<String> MANY_RECORDS = join(
+            G1, SMALL_INITIAL_HEAP, LARGE_MAX_HEAP, EARLY_TLS_COMPILATION, List.of("-XX:+UseTransparentHugePages"));
 
     private static final Map<String, List<String>> SETS = Map.of(
             "plain", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS),
             "quick-start", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS, Jvm.ONLY_C1),
             "watch", join(Jvm.LIGHTWEIGHT_OPTIONS, List.of("-XX:NewSize=16m", "-XX:MaxNewSize=16m")),
-            "load", join(G1, SMALL_INITIAL_HEAP, List.of("-XX:NewSize=192m")),
-            "lab", join(G1, SMALL_INITIAL_HEAP, List.of("-XX:NewSize=96m")),
+            "load", join(MANY_RECORDS, List.of("-XX:NewSize=192m")),
+            "lab", join(MANY_RECORDS, List.of("-XX:NewSize=96m")),
             "crash-test",
                     join(
                             Jvm.LIGHTWEIGHT_OPTIONS,

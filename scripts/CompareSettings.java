@@ -177,8 +177,9 @@ public class CompareSettings implements Callable<Integer> {
                         + " intervals.",
                 intervals);
         if (throughput < 0) {
-            common.say("With --throughput -1, the latencies are mostly time spent in the producers' buffers. To compare"
-                    + " how fast the brokers respond, specify a rate that every setting can sustain.");
+            common.say(
+                    "With --throughput -1, the latencies include the time spent in the producers' buffers. To compare"
+                            + " how fast the brokers respond, specify a rate that every setting can sustain.");
         }
     }
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.text.SimpleDateFormat;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
@@ -28,8 +29,10 @@ import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,7 +87,12 @@ import scripts.lib.steps.perftest.ObjectiveParser;
                     + " requested, and 15 if an SLO is missed."
         })
 public class ConsumerPerf implements Callable<Integer> {
-    private static final Duration CLOSE = Duration.ofSeconds(5);
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The consumer has left its group by then, and a longer close would only wait for the last fetch. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(50);
+
+    private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(2);
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Read this topic.")
     String topic;
@@ -96,7 +104,10 @@ public class ConsumerPerf implements Callable<Integer> {
             description = "Read all topics whose names match this regular expression.")
     Pattern include;
 
-    @Option(names = "--num-records", paramLabel = "N", description = "Stop after this many records.")
+    @Option(
+            names = "--num-records",
+            paramLabel = "N",
+            description = "Stop after the poll that reaches this many records.")
     Long numRecords;
 
     @Option(
@@ -139,7 +150,8 @@ public class ConsumerPerf implements Callable<Integer> {
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
-                description = "Join this consumer group (default: a new group).")
+                description =
+                        "Join this consumer group, resume at its offsets, and commit new ones (default: a new group).")
         String group;
 
         @Option(
@@ -247,7 +259,23 @@ public class ConsumerPerf implements Callable<Integer> {
             return measure(consumer);
         } finally {
             terminal.close();
-            consumer.close(CloseOptions.timeout(CLOSE));
+            close(
+                    consumer,
+                    Boolean.parseBoolean(
+                            properties.getProperty("enable.auto.commit", "true").strip()));
+        }
+    }
+
+    private void close(Consumer<?, ?> consumer, boolean commits) {
+        try {
+            if (commits && run != null) {
+                consumer.commitSync(COMMIT_TIMEOUT);
+            }
+            consumer.unsubscribe();
+        } catch (KafkaException e) {
+            common.say("The group's last offsets weren't committed: %s", Cli.reason(e));
+        } finally {
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
         }
     }
 
@@ -312,8 +340,6 @@ public class ConsumerPerf implements Callable<Integer> {
         set(properties, "auto.offset.reset", options.fromLatest ? "latest" : null, "earliest");
         properties.putIfAbsent("client.id", "perf-consumer-client");
         properties.putIfAbsent("allow.auto.create.topics", "false");
-        // close() waits for the fetch that is under way at the end.
-        properties.putIfAbsent("fetch.max.wait.ms", "50");
         return properties;
     }
 
@@ -334,8 +360,9 @@ public class ConsumerPerf implements Callable<Integer> {
                 p -> new KafkaConsumer<>(p, new ByteBufferDeserializer(), new ByteBufferDeserializer()), properties);
     }
 
-    /** Connects to the cluster and to the group's coordinator, which is no part of a rebalance. */
+    /** Connects to the group's coordinator and to the leaders, so that neither counts as rebalancing or fetching. */
     private void connect(Consumer<?, ?> consumer) {
+        long startNanos = System.nanoTime();
         List<PartitionInfo> partitions = new ArrayList<>();
         if (topic != null) {
             partitions.addAll(consumer.partitionsFor(topic, common.options.timeout));
@@ -352,6 +379,18 @@ public class ConsumerPerf implements Callable<Integer> {
         }
         PartitionInfo any = partitions.get(0);
         consumer.committed(Set.of(new TopicPartition(any.topic(), any.partition())), common.options.timeout);
+
+        // The steps above have needed two connections, so a leader that takes longer than them is unreachable.
+        Duration patience = Collections.max(List.of(MIN_LEADER_WAIT, Duration.ofNanos(System.nanoTime() - startNanos)));
+        List<TopicPartition> available = partitions.stream()
+                .filter(partition -> partition.leader() != null)
+                .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
+                .toList();
+        try {
+            consumer.beginningOffsets(available, patience);
+        } catch (TimeoutException e) {
+            common.say("A leader doesn't respond, so the measurement starts without it.");
+        }
     }
 
     private int measure(Consumer<?, ?> consumer) {

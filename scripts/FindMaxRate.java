@@ -439,7 +439,7 @@ public class FindMaxRate implements Callable<Integer> {
         double growth = loaded.growth(time);
         Map<String, Double> values = new LinkedHashMap<>();
         for (Objective objective : objectives) {
-            double value = objective.value(steady);
+            double value = objective.value(objective.limitsFailures() ? loaded.all() : steady);
             values.put(objective.text(), Double.isFinite(value) ? value : null);
         }
         Step step = new Step(
@@ -478,10 +478,10 @@ public class FindMaxRate implements Callable<Integer> {
     /** Returns how a step missed; null if it held. */
     private String whyMissed(Loaded loaded, double rate, double growth, double grows) {
         LoadSummary steady = loaded.steady();
-        Optional<String> objective = objectives.stream()
-                .flatMap(wanted -> wanted.missed(steady).stream())
-                .findFirst();
-        if (objective.isPresent()) return objective.get();
+        List<String> missed = Objective.missed(objectives, loaded.all());
+        if (!missed.isEmpty()) {
+            return missed.get(0);
+        }
         if (growth > grows * rate) return String.format(Locale.ROOT, "The backlog grew by %.0f records/s.", growth);
         if (steady.reached() < REACHED * rate) {
             return String.format(Locale.ROOT, "The step reached only %.0f records/s.", steady.recordsPerSec());

@@ -2,13 +2,15 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c80193c5
+// The formatter notices an edit by this checksum: f2a7f598
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+// Apache's tool has a heap of 512 MB even on a machine with 1 GB.
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
@@ -55,6 +57,8 @@ import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.clients.producer.internals.ProducerMetadata;
+import org.apache.kafka.clients.producer.internals.TransactionManager;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
@@ -104,7 +108,9 @@ import picocli.CommandLine.TypeConversionException;
             "",
             "Latency is reported as service time, which is the time from the send() call to the acknowledgement. If you"
                     + " limit the rate, perf also reports response time. Response time is measured from when a record"
-                    + " was scheduled to be sent, so it includes any time that the producer was stalled."
+                    + " was scheduled to be sent, so it includes any time that the producer was stalled.",
+            "",
+            "The exit code is 15 if a send fails or an SLO is missed, and 16 if every send fails."
         },
         customSynopsis = {
             "perf --topic TOPIC (--num-records N | --duration DURATION)",
@@ -194,7 +200,7 @@ public class PerfTest implements Callable<Integer> {
             /** Returns a workload in which one producer sends records without keys. */
             public static Workload of(String topic, int recordBytes) {
                 Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
-                Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), 0);
+                Contents contents = new Contents(Generator.NONE, sizes, 0);
                 return new Workload(List.of(topic), contents, 1, false, DEFAULT_TRANSACTION_MS);
             }
         }
@@ -338,10 +344,11 @@ public class PerfTest implements Callable<Integer> {
                 long end = plan.dueWithin(plan.lengthNanos);
                 boolean isInTransaction = false;
                 long commitNanos = 0;
+                byte[] value = null;
 
                 while (next < end) {
-                    byte[] key = contents.keys().generate(next, random);
-                    byte[] value = contents.values().generate(next, random);
+                    byte[] key = contents.keys().generate(next, random, null);
+                    value = contents.values().generate(next, random, value);
                     long dueNanos = plan.dueNanos(next);
                     long nowNanos = sleepUntil(dueNanos);
                     if (plan.isOver(nowNanos)) {
@@ -354,8 +361,10 @@ public class PerfTest implements Callable<Integer> {
                         commitNanos = nowNanos + MILLISECONDS.toNanos(workload.transactionMs());
                     }
 
-                    TimedRecord record = new TimedRecord(key, value, next, isPaced ? dueNanos : nowNanos, nowNanos);
-                    producer.send(record, record);
+                    TimedSend send = new TimedSend(next, value.length, isPaced ? dueNanos : nowNanos, nowNanos);
+                    String topic = topics[(int) (next % topics.length)];
+                    producer.send(
+                            new ProducerRecord<>(topic, null, null, key, value, headersFor(next, send.dueNanos)), send);
                     next += workload.producers();
 
                     if (isInTransaction && nowNanos - commitNanos >= 0) {
@@ -370,19 +379,19 @@ public class PerfTest implements Callable<Integer> {
                 producer.flush();
             }
 
-            /** The record is its own callback, so that timing it allocates nothing more. */
-            private final class TimedRecord extends ProducerRecord<byte[], byte[]> implements Callback {
-                private final Tally tally;
+            /** A full buffer holds very many of these, so they don't keep their records alive. */
+            private final class TimedSend implements Callback {
                 private final long index;
+                private final int bytes;
                 private final long dueNanos;
                 private final long sentNanos;
 
-                TimedRecord(byte[] key, byte[] value, long index, long dueNanos, long sentNanos) {
-                    super(topics[(int) (index % topics.length)], null, null, key, value, headersFor(index, dueNanos));
+                TimedSend(long index, int bytes, long dueNanos, long sentNanos) {
+                    this.bytes = bytes;
                     this.index = index;
                     this.dueNanos = dueNanos;
                     this.sentNanos = sentNanos;
-                    tally = tallies.of(index);
+                    Tally tally = tallies.of(index);
                     if (sentNanos < tally.firstSendNanos) {
                         tally.firstSendNanos = sentNanos;
                     }
@@ -392,11 +401,11 @@ public class PerfTest implements Callable<Integer> {
                 public void onCompletion(RecordMetadata metadata, Exception error) {
                     long nowNanos = System.nanoTime();
                     if (error != null) {
-                        recordFailure(this, error, nowNanos);
+                        recordFailure(this, tallies.of(index), error, nowNanos);
                         return;
                     }
 
-                    tally.acknowledged(nowNanos, sentNanos, dueNanos, value().length);
+                    tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                     if (isReadBack) {
                         acknowledged.set((int) index);
                     }
@@ -406,9 +415,10 @@ public class PerfTest implements Callable<Integer> {
                 }
             }
 
+            /** Returns null if a record needs no headers. */
             private List<Header> headersFor(long index, long dueNanos) {
                 if (!isReadBack) {
-                    return List.of();
+                    return null;
                 }
 
                 ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
@@ -466,11 +476,11 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** This needs a lock, because failures arrive on both the sending threads and the network threads. */
-        private synchronized void recordFailure(Sender.TimedRecord record, Exception error, long nowNanos) {
+        private synchronized void recordFailure(Sender.TimedSend record, Tally tally, Exception error, long nowNanos) {
             long waitedNanos = nowNanos - record.sentNanos;
             if (isInterrupted) {
                 // Our own close aborted this send. Its wait counts, because it may be the reason for the interrupt.
-                record.tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
+                tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
                 failures.of(record.index).record(LatencyKind.UNANSWERED, waitedNanos, 1);
                 return;
             }
@@ -603,7 +613,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Fetches the metadata and finds the transaction coordinator, so that the first record doesn't wait. */
+        /** Connects to the leaders and the transaction coordinator, so that the first record doesn't wait. */
         private void connect() throws Exception {
             recording.checkFiles();
             String topicId =
@@ -611,6 +621,7 @@ public class PerfTest implements Callable<Integer> {
             String topic = workload.topics().get(0);
             ledger = recording.ledger().map(file -> new RangeLedger(file, runId, topic, topicId, clients.properties()));
 
+            List<LeaderConnections> connections = new ArrayList<>();
             for (int i = 0; i < workload.producers(); i++) {
                 String suffix = i == 0 ? "" : "-" + (i + 1);
                 String clientId = clients.properties().getProperty("client.id", "perf-producer-client");
@@ -619,6 +630,7 @@ public class PerfTest implements Callable<Integer> {
 
                 Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
                 senders.add(new Sender(producer, i));
+                connections.add(new LeaderConnections(producer, workload.topics()));
                 workload.topics().forEach(producer::partitionsFor);
                 if (isTransactional) {
                     producer.initTransactions();
@@ -627,6 +639,9 @@ public class PerfTest implements Callable<Integer> {
             if (workload.isReadBack()) {
                 reader = Optional.of(new Reader());
                 reader.orElseThrow().seekToEnd();
+            }
+            for (LeaderConnections leaders : connections) {
+                leaders.await();
             }
         }
 
@@ -740,7 +755,10 @@ public class PerfTest implements Callable<Integer> {
             double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
             long records = finished.records;
             double mbPerSec = finished.bytes / LoadSummary.BYTES_PER_MB / seconds;
-            return new LoadSummary.ReadBack(records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
+            long unread = countUnread();
+            long missing = isInterrupted ? 0 : unread;
+            return new LoadSummary.ReadBack(
+                    records, records / seconds, mbPerSec, missing, unread - missing, finished.duplicates);
         }
 
         private int countUnread() {
@@ -1175,6 +1193,16 @@ public class PerfTest implements Callable<Integer> {
                     && (rate < 0 || !summary.withoutWarmup().reached(rate));
         }
 
+        /** Averages a metric over the producers. It covers about the last minute, and is NaN if it wasn't measured. */
+        double averageOf(String metric) {
+            return metrics.entrySet().stream()
+                    .filter(each -> each.getKey().name().equals(metric)
+                            && each.getKey().group().equals("producer-metrics"))
+                    .mapToDouble(each -> (Double) each.getValue().metricValue())
+                    .average()
+                    .orElse(Double.NaN);
+        }
+
         /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
         public record GcPauses(long count, long ms) {
             static final GcPauses NONE = new GcPauses(0, 0);
@@ -1248,8 +1276,11 @@ public class PerfTest implements Callable<Integer> {
 
         public record Interval(LoadSummary summary, boolean isSteady) {}
 
-        /** A record is missing if it was acknowledged, but wasn't read within the timeout. */
-        public record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
+        /**
+         * A record is missing if it was acknowledged, but wasn't read within the timeout. After an interrupt, it is
+         * unread.
+         */
+        public record ReadBack(long records, double perSec, double mbPerSec, long missing, long unread, long twice) {}
     }
 
     /** An SLO, such as p99=50ms or throughput=9000. If the kind is null, a latency is {@link LoadSummary#response}. */
@@ -1280,6 +1311,23 @@ public class PerfTest implements Callable<Integer> {
             return rank > 100 + ROUNDING_ERROR ? Double.POSITIVE_INFINITY : Latencies.ms(us, "p" + Math.min(rank, 100));
         }
 
+        /** Explains each missed objective. No send may fail, even during the warm-up, unless an objective allows it. */
+        public static List<String> missed(List<Objective> objectives, LoadSummary run) {
+            List<String> missed = new ArrayList<>();
+            for (Objective slo : objectives) {
+                slo.missed(slo.limitsFailures() ? run : run.withoutWarmup()).ifPresent(missed::add);
+            }
+            if (run.failed() > 0 && run.records() > 0 && objectives.stream().noneMatch(Objective::limitsFailures)) {
+                missed.add(
+                        Phrases.countOf(run.failed(), "send") + " failed, and none may fail without --slo failed=N.");
+            }
+            return missed;
+        }
+
+        public boolean limitsFailures() {
+            return figure.equals("failed");
+        }
+
         public boolean atLeast() {
             return figure.equals("throughput") || figure.equals("mb");
         }
@@ -1293,56 +1341,72 @@ public class PerfTest implements Callable<Integer> {
             } else if (Double.isNaN(value)) {
                 return Optional.of(missed + "The run didn't measure this latency.");
             } else if (Double.isInfinite(value)) {
-                return Optional.of(missed + Phrases.countOf(run.failed(), "send") + " failed.");
+                return Optional.of(
+                        missed + Phrases.countOf(run.failed(), "send") + " failed. Each counts as infinitely slow.");
             }
-            String unit = atLeast() || figure.equals("failed") ? "" : " ms";
+            String unit = atLeast() || limitsFailures() ? "" : " ms";
             return Optional.of(missed + Phrases.fill("The measured value was %.2f%s.", value, unit));
         }
     }
 
     // ---- The engine: record contents ----
 
-    /** Supplies a record's key or value. Anything costly is computed in advance, so that it doesn't slow the run. */
+    /** Supplies a record's key or value. */
     public interface Generator {
-        Generator NONE = (index, random) -> null;
+        Generator NONE = (index, random, previous) -> null;
 
-        byte[] generate(long index, SplittableRandom random);
+        /** May overwrite and return the thread's previous result, because send() copies a record before it returns. */
+        byte[] generate(long index, SplittableRandom random, byte[] previous);
     }
 
-    /** A weighted mix of size ranges. Each key is the sum of the weights up to and including its range. */
-    record Sizes(NavigableMap<Double, Range> ranges) {
-        private static final int MAX_POOL_VALUES = 65_536;
-        private static final int POOL_BYTES = 4 << 20;
+    /**
+     * Generates values of random letters from A to Z, like Apache's tool. Their sizes are a weighted mix of ranges, in
+     * which
+     * each key is the sum of the weights up to and including its range.
+     */
+    static final class Sizes implements Generator {
+        private static final int LETTERS = 'Z' - 'A' + 1;
+        private static final long EVERY_OTHER_BYTE = 0x00ff_00ff_00ff_00ffL;
+        private static final long EIGHT_TIMES_A = 0x0101_0101_0101_0101L * 'A';
 
-        /** A mix needs a larger pool to include its rare sizes. */
-        private static final int MIXED_POOL_BYTES = 64 << 20;
+        private final NavigableMap<Double, Range> ranges;
+        private final Range first;
 
         record Range(int minBytes, int maxBytes) {}
 
-        boolean isConstant() {
-            Range first = ranges.firstEntry().getValue();
-            return ranges.size() == 1 && first.minBytes == first.maxBytes;
+        Sizes(NavigableMap<Double, Range> ranges) {
+            this.ranges = ranges;
+            first = ranges.firstEntry().getValue();
         }
 
-        /** Uses A to Z, like Apache's tool. If a value appeared twice in a batch, it would compress too well. */
-        Generator letters(long records, long seed) {
-            SplittableRandom sizes = new SplittableRandom(seed);
-            SplittableRandom letters = new SplittableRandom(seed);
-            List<byte[]> values = new ArrayList<>();
-            long freeBytes = isConstant() ? POOL_BYTES : MIXED_POOL_BYTES;
-            while (values.size() < Math.min(MAX_POOL_VALUES, records) && (freeBytes > 0 || values.size() < 2)) {
-                double weight = sizes.nextDouble() * ranges.lastKey();
-                Range range = ranges.higherEntry(weight).getValue();
-                byte[] value = new byte[range.minBytes + sizes.nextInt(range.maxBytes - range.minBytes + 1)];
-                for (int i = 0; i < value.length; i++) {
-                    value[i] = (byte) ('A' + letters.nextInt('Z' - 'A' + 1));
-                }
-                values.add(value);
-                freeBytes -= value.length;
-            }
+        /** Every value is new, because one that appeared twice in a batch would compress too well. */
+        @Override
+        public byte[] generate(long index, SplittableRandom random, byte[] previous) {
+            Range range = ranges.size() == 1
+                    ? first
+                    : ranges.higherEntry(random.nextDouble(ranges.lastKey())).getValue();
+            int size = range.minBytes == range.maxBytes
+                    ? range.minBytes
+                    : random.nextInt(range.minBytes, range.maxBytes + 1);
 
-            byte[][] pool = values.toArray(byte[][]::new);
-            return (index, random) -> pool[(int) (index % pool.length)];
+            ByteBuffer value = ByteBuffer.wrap(previous != null && previous.length == size ? previous : new byte[size]);
+            int position = 0;
+            for (; position <= size - Long.BYTES; position += Long.BYTES) {
+                value.putLong(position, toLetters(random.nextLong()));
+            }
+            for (long letters = toLetters(random.nextLong()); position < size; letters >>>= Byte.SIZE) {
+                value.put(position++, (byte) letters);
+            }
+            return value.array();
+        }
+
+        /**
+         * Scales eight random bytes to letters at once. A byte times 26 needs two bytes, so each half goes separately.
+         */
+        private static long toLetters(long bytes) {
+            long even = (bytes & EVERY_OTHER_BYTE) * LETTERS >>> Byte.SIZE & EVERY_OTHER_BYTE;
+            long odd = (bytes >>> Byte.SIZE & EVERY_OTHER_BYTE) * LETTERS & ~EVERY_OTHER_BYTE;
+            return (even | odd) + EIGHT_TIMES_A;
         }
     }
 
@@ -1658,7 +1722,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         LoadSettings.Recording recording = measurement.toRecording();
-        LoadSettings.Contents contents = load.toContents(count, warnings, output::print);
+        LoadSettings.Contents contents = load.toContents(output::print);
         Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
         LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
         return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);
@@ -1711,14 +1775,8 @@ public class PerfTest implements Callable<Integer> {
         CommandLine.Model.CommandSpec spec;
 
         /** Call this only once, because the payload file may be a pipe. */
-        public LoadSettings.Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
-            String size = String.join("", spec.findOption("--record-size").stringValues());
-            if (size.matches("\\d{1,3}(,\\d{3})+") && !content.recordSize.isConstant()) {
-                String advice = "For a single size, omit the comma.";
-                warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
-            }
-
-            return new LoadSettings.Contents(content.toKeys(), content.toValues(records, resultLines), content.seed);
+        public LoadSettings.Contents toContents(Consumer<String> resultLines) {
+            return new LoadSettings.Contents(content.toKeys(), content.toValues(resultLines), content.seed);
         }
 
         public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {
@@ -1835,19 +1893,20 @@ public class PerfTest implements Callable<Integer> {
             Usage.refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
 
             return switch (keyDistribution) {
-                case RANGE -> (index, random) -> Utils.utf8(Long.toString(index % keyRange));
-                case RANDOM -> (index, random) -> Utils.utf8(Integer.toString(random.nextInt(keyRange)));
-                case NONE -> keys == 0 ? Generator.NONE : (index, random) -> Utils.utf8("key-" + random.nextInt(keys));
+                case RANGE -> (index, random, previous) -> Utils.utf8(Long.toString(index % keyRange));
+                case RANDOM -> (index, random, previous) -> Utils.utf8(Integer.toString(random.nextInt(keyRange)));
+                case NONE ->
+                    keys == 0 ? Generator.NONE : (index, random, previous) -> Utils.utf8("key-" + random.nextInt(keys));
             };
         }
 
-        Generator toValues(long records, Consumer<String> resultLines) {
+        Generator toValues(Consumer<String> resultLines) {
             int sources = Collections.frequency(List.of(recordSize != null, payloadFile != null, monotonic), true);
             Usage.refuse(sources != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
             if (monotonic) {
-                return (index, random) -> Utils.utf8(Long.toString(index));
+                return (index, random, previous) -> Utils.utf8(Long.toString(index));
             } else if (recordSize != null) {
-                return recordSize.letters(records, seed);
+                return recordSize;
             }
 
             try {
@@ -1855,7 +1914,7 @@ public class PerfTest implements Callable<Integer> {
                 Usage.refuse(payloads.length == 0, "--payload-file " + payloadFile + " is empty.");
                 resultLines.accept("Reading payloads from: " + payloadFile.toAbsolutePath());
                 resultLines.accept("Number of records read: " + payloads.length);
-                return (index, random) -> payloads[random.nextInt(payloads.length)];
+                return (index, random, previous) -> payloads[random.nextInt(payloads.length)];
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read --payload-file " + payloadFile + ": " + Failures.reason(e) + ".");
             }
@@ -1911,8 +1970,8 @@ public class PerfTest implements Callable<Integer> {
                 description =
                         "Exit with code 15 if the run misses any of these comma-separated SLOs. You can set an upper"
                             + " limit on latency (p99=50ms, avg=10ms, max=1s), end-to-end latency (e2e-p99.9=1s) or"
-                            + " the number of failed sends (failed=0). You can also require a minimum rate in records"
-                            + " or MB per second (throughput=9000, mb=9).")
+                            + " the number of failed sends (default: failed=0). You can also require a minimum rate in"
+                            + " records or MB per second (throughput=9000, mb=9).")
         List<Objective> objectives = List.of();
 
         @Option(
@@ -1926,7 +1985,7 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "N",
                 description =
                         "Treat the first N records as a warm-up. These records are excluded from the latency table,"
-                                + " the --slo checks and the --hdr-log file.")
+                                + " the --hdr-log file and every --slo check except failed.")
         long warmupRecords;
 
         @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")
@@ -1965,7 +2024,13 @@ public class PerfTest implements Callable<Integer> {
             String invalid = "'" + text + "' is not a positive size such as 1000, 16KiB, 100-2000 or 200:9,10KiB:1";
             NavigableMap<Double, Sizes.Range> ranges = new TreeMap<>();
             double totalWeight = 0;
-            for (String part : text.replaceAll(",(?=000\\b)", "").split(",", -1)) {
+            String list = text.replaceAll(",(?=000\\b)", "");
+            if (list.matches("(.*,)?[^:,]*\\d *, *\\d.*")) {
+                throw new TypeConversionException("'" + text + "' could be one size or several. Write a size without a"
+                        + " comma, or give each size a weight, as in 100:1,500:1");
+            }
+
+            for (String part : list.split(",", -1)) {
                 Matcher range = RANGE.matcher(part.trim());
                 if (!range.matches()) {
                     throw new TypeConversionException(invalid);
@@ -2232,7 +2297,7 @@ public class PerfTest implements Callable<Integer> {
             explainLatencies(result);
 
             List<String> fileErrors = result.fileErrors();
-            List<String> missed = missedObjectives(run.withoutWarmup());
+            List<String> missed = missedObjectives(run);
             fileErrors.forEach(messages);
             missed.forEach(messages);
 
@@ -2241,7 +2306,7 @@ public class PerfTest implements Callable<Integer> {
                 return INTERRUPTED;
             } else if (run.records() == 0 && (!run.interrupted() || run.failed() > 0)) {
                 return ALL_FAILED;
-            } else if (run.read() != null && run.read().missing() > 0 && !run.interrupted()) {
+            } else if (run.read() != null && run.read().missing() > 0) {
                 return INCOMPLETE;
             } else if (!missed.isEmpty()) {
                 return MISSED;
@@ -2282,6 +2347,11 @@ public class PerfTest implements Callable<Integer> {
                 output.say("Read back " + Phrases.countOf(run.read().records(), "record") + ", with "
                         + Phrases.countOf(run.read().missing(), "acknowledged record") + " missing and "
                         + Phrases.countOf(run.read().twice(), "duplicate") + ".");
+                if (run.read().unread() > 0) {
+                    output.say(
+                            "The run ended before it had read %s.",
+                            Phrases.countOf(run.read().unread(), "more record"));
+                }
             }
         }
 
@@ -2290,14 +2360,18 @@ public class PerfTest implements Callable<Integer> {
             LoadSummary steady = result.summary().withoutWarmup();
             if (hasWarmup) {
                 String warmup = Phrases.countOf(measurement.warmupRecords, "record");
-                output.say("The figures below and the SLO checks exclude the warm-up of %s.", warmup);
+                output.say("The figures below and their SLOs exclude the warm-up of %s.", warmup);
             }
             Formats.table(steady.latencies()).forEach(messages);
 
-            if (throughput < 0) {
-                output.say("With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
-                        + " show how fast the brokers respond.");
-            } else if (!steady.reached(throughput)) {
+            double queuedMs = result.averageOf("record-queue-time-avg");
+            double requestMs = result.averageOf("request-latency-avg");
+            if (throughput < 0 && queuedMs > requestMs) {
+                output.say(
+                        "The latency is mostly time spent in the producer's buffer, where a batch waited %.1f ms on"
+                                + " average. Its request took %.1f ms.",
+                        queuedMs, requestMs);
+            } else if (throughput > 0 && !steady.reached(throughput)) {
                 double reached = steady.recordsPerSec();
                 output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
             }
@@ -2317,12 +2391,11 @@ public class PerfTest implements Callable<Integer> {
 
         /** A run that kept its pace still measures a lower rate, because it includes the wait for the last response. */
         private List<String> missedObjectives(LoadSummary run) {
-            return measurement.objectives.stream()
-                    .filter(slo -> !(slo.figure().equals("throughput")
-                            && slo.limit() <= throughput
-                            && run.reached(throughput)))
-                    .flatMap(slo -> slo.missed(run).stream())
+            boolean keptPace = run.withoutWarmup().reached(throughput);
+            List<Objective> open = measurement.objectives.stream()
+                    .filter(slo -> !(slo.figure().equals("throughput") && slo.limit() <= throughput && keptPace))
                     .toList();
+            return Objective.missed(open, run);
         }
 
         /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */
@@ -2421,7 +2494,8 @@ public class PerfTest implements Callable<Integer> {
             if (read != null) {
                 fields.putAll(Output.ordered(
                         "read", read.records(), "readPerSec", read.perSec(), "readMbPerSec", read.mbPerSec()));
-                fields.putAll(Output.ordered("missing", read.missing(), "readTwice", read.twice()));
+                fields.putAll(
+                        Output.ordered("missing", read.missing(), "unread", read.unread(), "readTwice", read.twice()));
             }
             return fields;
         }
@@ -3167,10 +3241,19 @@ public class PerfTest implements Callable<Integer> {
         private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
                 "sasl.username", "sasl.jaas.config",
                 "sasl.password", "sasl.jaas.config",
-                "ssl.ca.location", "ssl.truststore.location");
+                "ssl.ca.location", "ssl.truststore.location",
+                "compression.codec", "compression.type",
+                "max.in.flight", "max.in.flight.requests.per.connection",
+                "queue.buffering.max.ms", "linger.ms",
+                "request.required.acks", "acks");
 
-        /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
-        private static final double MIN_SIMILARITY = 0.65;
+        /** A name with more mistakes than this, such as schema.registry.url, probably belongs to a plug-in. */
+        private static final int MAX_TYPOS = 3;
+
+        private static final int LETTERS_PER_TYPO = 5;
+
+        /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
+        private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
         /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
         public static Map<String, String> parse(List<String> pairs) {
@@ -3187,11 +3270,22 @@ public class PerfTest implements Callable<Integer> {
             return properties;
         }
 
-        /** A client silently ignores a property that it doesn't know. */
+        /**
+         * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
+         * harmless
+         * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+         */
         public static void checkSpelling(Properties properties, Consumer<String> warnings) {
             for (String name : properties.stringPropertyNames()) {
-                String unknown = "The Kafka client has no property " + name + ".";
-                correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
+                String meant = correct(name).orElse(name);
+                if (!properties.get(name).equals(properties.get(meant))) {
+                    String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
+                    boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
+                    if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
+                        throw new Exit(USAGE, message);
+                    }
+                    warnings.accept(message);
+                }
             }
         }
 
@@ -3221,25 +3315,46 @@ public class PerfTest implements Callable<Integer> {
 
         static Optional<String> correct(String name) {
             // Most names belong to the producer, and the other clients' names take time to load.
-            if (ProducerConfig.configNames().contains(name)) {
+            if (ProducerConfig.configNames().contains(name) || name.matches(OTHER_PROGRAMS_NAMES)) {
                 return Optional.empty();
             }
 
             Set<String> known = new TreeSet<>(ProducerConfig.configNames());
             known.addAll(ConsumerConfig.configNames());
             known.addAll(AdminClientConfig.configNames());
-            String closest = Collections.max(known, Comparator.comparing(other -> similarity(name, other)));
-            boolean isTypo = !known.contains(name) && similarity(name, closest) > MIN_SIMILARITY;
-            return Optional.ofNullable(LIBRDKAFKA_NAMES.getOrDefault(name, isTypo ? closest : null));
+            String written = letters(name);
+            return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
+                    .or(() -> known.stream()
+                            .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
+                            .min(Comparator.comparing(other -> typos(written, letters(other)))));
         }
 
-        /** Returns the share of the name's letter pairs that occur in the other name. A shorter name wins a tie. */
-        private static double similarity(String name, String other) {
-            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
-            long shared = IntStream.range(1, written.length())
-                    .filter(i -> other.contains(written.substring(i - 1, i + 1)))
-                    .count();
-            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
+        private static String letters(String name) {
+            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+        }
+
+        /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */
+        private static boolean isNearMiss(String written, String known) {
+            return typos(written, known) <= Math.min(MAX_TYPOS, Math.max(1, known.length() / LETTERS_PER_TYPO))
+                    || known.startsWith(written) && 2 * written.length() > known.length()
+                    || written.matches(known.replaceFirst("^enable", "") + "(ms|bytes|kb|mb)?")
+                    || Arrays.equals(
+                            written.chars().sorted().toArray(),
+                            known.chars().sorted().toArray());
+        }
+
+        /** Returns the number of letters that must be added, removed or replaced. */
+        private static int typos(String written, String known) {
+            int[] row = IntStream.rangeClosed(0, known.length()).toArray();
+            for (char letter : written.toCharArray()) {
+                int[] above = row.clone();
+                row[0]++;
+                for (int i = 1; i < row.length; i++) {
+                    int replaced = above[i - 1] + (letter == known.charAt(i - 1) ? 0 : 1);
+                    row[i] = Math.min(replaced, Math.min(above[i], row[i - 1]) + 1);
+                }
+            }
+            return row[known.length()];
         }
     }
 
@@ -4565,6 +4680,89 @@ public class PerfTest implements Callable<Integer> {
             } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
+        }
+    }
+
+    /**
+     * Makes a new producer connect and authenticate to its topics' leaders, which it would otherwise do while its first
+     * records wait. Kafka has no API for that, so this class asks the producer's own network client.
+     */
+    public static final class LeaderConnections {
+        private static final long MIN_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+        private static final long MAX_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
+        private static final long POLL_INTERVAL_MS = 2;
+
+        private final Producer<?, ?> producer;
+        private final Set<Node> leaders = ConcurrentHashMap.newKeySet();
+        private final long startNanos = System.nanoTime();
+        private volatile long waitNanos = MAX_WAIT_NANOS;
+        private volatile boolean hasMetadata;
+
+        /** Is null unless the producer is idempotent. */
+        private TransactionManager transactions;
+
+        /** Starts connecting in the background. A test's mock has no connections. */
+        public LeaderConnections(Producer<?, ?> producer, List<String> topics) throws ReflectiveOperationException {
+            this.producer = producer;
+            hasMetadata = !(producer instanceof KafkaProducer);
+            if (!hasMetadata) {
+                var metadata = (ProducerMetadata) read(KafkaProducer.class, producer, "metadata");
+                Object sender = read(KafkaProducer.class, producer, "sender");
+                var client = (KafkaClient) read(sender.getClass(), sender, "client");
+                transactions = (TransactionManager) read(sender.getClass(), sender, "transactionManager");
+
+                // The listener runs on the producer's network thread, which alone may use the client.
+                metadata.addClusterUpdateListener(unused -> connect(client, metadata, topics));
+                metadata.add(topics, System.currentTimeMillis());
+                client.wakeup();
+            }
+        }
+
+        private static Object read(Class<?> type, Object owner, String name) throws ReflectiveOperationException {
+            var field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        }
+
+        private void connect(KafkaClient client, ProducerMetadata metadata, List<String> topics) {
+            var cluster = metadata.fetch();
+            if (hasMetadata
+                    || !cluster.topics().containsAll(topics)
+                            && cluster.unauthorizedTopics().isEmpty()) {
+                return;
+            }
+
+            topics.forEach(
+                    topic -> cluster.availablePartitionsForTopic(topic).forEach(each -> leaders.add(each.leader())));
+            leaders.forEach(leader -> client.ready(leader, System.currentTimeMillis()));
+
+            // The metadata has needed one connection, so a leader that takes far longer than that is unreachable.
+            long metadataNanos = System.nanoTime() - startNanos;
+            waitNanos = Math.min(MAX_WAIT_NANOS, metadataNanos + Math.max(MIN_WAIT_NANOS, 2 * metadataNanos));
+            hasMetadata = true;
+        }
+
+        /** Waits for every leader's response and for the producer's ID, or until it is likely that one won't come. */
+        public void await() throws InterruptedException {
+            while (!isReady() && System.nanoTime() - startNanos < waitNanos) {
+                Thread.sleep(POLL_INTERVAL_MS);
+            }
+            hasMetadata = true;
+        }
+
+        private boolean isReady() {
+            return hasMetadata
+                    && (transactions == null || transactions.hasProducerId())
+                    && leaders.stream().allMatch(this::hasResponded);
+        }
+
+        /** The first response that the metrics count is the one to ApiVersions, which follows the authentication. */
+        private boolean hasResponded(Node leader) {
+            return producer.metrics().entrySet().stream()
+                    .filter(metric -> metric.getKey().name().equals("response-total"))
+                    .filter(metric -> ("node-" + leader.id())
+                            .equals(metric.getKey().tags().get("node-id")))
+                    .anyMatch(metric -> (Double) metric.getValue().metricValue() > 0);
         }
     }
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4957e42d
+// The formatter notices an edit by this checksum: 06134285
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -48,6 +48,8 @@ import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.clients.producer.internals.ProducerMetadata;
+import org.apache.kafka.clients.producer.internals.TransactionManager;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
@@ -604,9 +606,14 @@ public class ResilientProducer implements Callable<Integer> {
                     : settings.delivery().sendTimeout().toMillis();
             config.putIfAbsent("max.block.ms", String.valueOf(blockMs));
 
+            List<LeaderConnections> connections = new ArrayList<>();
             for (int number = 1; number <= pace.producers(); number++) {
                 String id = settings.identity().producerId() + (pace.producers() == 1 ? "" : "-" + number);
                 lanes.add(new Lane(number, id, Clients.create(this::newProducer, config)));
+                connections.add(new LeaderConnections(lanes.get(number - 1).producer, List.of(settings.topic())));
+            }
+            for (LeaderConnections leaders : connections) {
+                leaders.await();
             }
 
             if (settings.ledger().isPresent()) {
@@ -2445,10 +2452,19 @@ public class ResilientProducer implements Callable<Integer> {
         private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
                 "sasl.username", "sasl.jaas.config",
                 "sasl.password", "sasl.jaas.config",
-                "ssl.ca.location", "ssl.truststore.location");
+                "ssl.ca.location", "ssl.truststore.location",
+                "compression.codec", "compression.type",
+                "max.in.flight", "max.in.flight.requests.per.connection",
+                "queue.buffering.max.ms", "linger.ms",
+                "request.required.acks", "acks");
 
-        /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
-        private static final double MIN_SIMILARITY = 0.65;
+        /** A name with more mistakes than this, such as schema.registry.url, probably belongs to a plug-in. */
+        private static final int MAX_TYPOS = 3;
+
+        private static final int LETTERS_PER_TYPO = 5;
+
+        /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
+        private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
         /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
         public static Map<String, String> parse(List<String> pairs) {
@@ -2465,11 +2481,22 @@ public class ResilientProducer implements Callable<Integer> {
             return properties;
         }
 
-        /** A client silently ignores a property that it doesn't know. */
+        /**
+         * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
+         * harmless
+         * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+         */
         public static void checkSpelling(Properties properties, Consumer<String> warnings) {
             for (String name : properties.stringPropertyNames()) {
-                String unknown = "The Kafka client has no property " + name + ".";
-                correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
+                String meant = correct(name).orElse(name);
+                if (!properties.get(name).equals(properties.get(meant))) {
+                    String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
+                    boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
+                    if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
+                        throw new Exit(USAGE, message);
+                    }
+                    warnings.accept(message);
+                }
             }
         }
 
@@ -2499,25 +2526,46 @@ public class ResilientProducer implements Callable<Integer> {
 
         static Optional<String> correct(String name) {
             // Most names belong to the producer, and the other clients' names take time to load.
-            if (ProducerConfig.configNames().contains(name)) {
+            if (ProducerConfig.configNames().contains(name) || name.matches(OTHER_PROGRAMS_NAMES)) {
                 return Optional.empty();
             }
 
             Set<String> known = new TreeSet<>(ProducerConfig.configNames());
             known.addAll(ConsumerConfig.configNames());
             known.addAll(AdminClientConfig.configNames());
-            String closest = Collections.max(known, Comparator.comparing(other -> similarity(name, other)));
-            boolean isTypo = !known.contains(name) && similarity(name, closest) > MIN_SIMILARITY;
-            return Optional.ofNullable(LIBRDKAFKA_NAMES.getOrDefault(name, isTypo ? closest : null));
+            String written = letters(name);
+            return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
+                    .or(() -> known.stream()
+                            .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
+                            .min(Comparator.comparing(other -> typos(written, letters(other)))));
         }
 
-        /** Returns the share of the name's letter pairs that occur in the other name. A shorter name wins a tie. */
-        private static double similarity(String name, String other) {
-            String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
-            long shared = IntStream.range(1, written.length())
-                    .filter(i -> other.contains(written.substring(i - 1, i + 1)))
-                    .count();
-            return shared / (written.length() - 1.0) - other.length() / 10_000.0;
+        private static String letters(String name) {
+            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+        }
+
+        /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */
+        private static boolean isNearMiss(String written, String known) {
+            return typos(written, known) <= Math.min(MAX_TYPOS, Math.max(1, known.length() / LETTERS_PER_TYPO))
+                    || known.startsWith(written) && 2 * written.length() > known.length()
+                    || written.matches(known.replaceFirst("^enable", "") + "(ms|bytes|kb|mb)?")
+                    || Arrays.equals(
+                            written.chars().sorted().toArray(),
+                            known.chars().sorted().toArray());
+        }
+
+        /** Returns the number of letters that must be added, removed or replaced. */
+        private static int typos(String written, String known) {
+            int[] row = IntStream.rangeClosed(0, known.length()).toArray();
+            for (char letter : written.toCharArray()) {
+                int[] above = row.clone();
+                row[0]++;
+                for (int i = 1; i < row.length; i++) {
+                    int replaced = above[i - 1] + (letter == known.charAt(i - 1) ? 0 : 1);
+                    row[i] = Math.min(replaced, Math.min(above[i], row[i - 1]) + 1);
+                }
+            }
+            return row[known.length()];
         }
     }
 
@@ -3848,6 +3896,89 @@ public class ResilientProducer implements Callable<Integer> {
             } catch (IOException | RuntimeException notAStartedNode) {
                 return false;
             }
+        }
+    }
+
+    /**
+     * Makes a new producer connect and authenticate to its topics' leaders, which it would otherwise do while its first
+     * records wait. Kafka has no API for that, so this class asks the producer's own network client.
+     */
+    public static final class LeaderConnections {
+        private static final long MIN_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
+        private static final long MAX_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
+        private static final long POLL_INTERVAL_MS = 2;
+
+        private final Producer<?, ?> producer;
+        private final Set<Node> leaders = ConcurrentHashMap.newKeySet();
+        private final long startNanos = System.nanoTime();
+        private volatile long waitNanos = MAX_WAIT_NANOS;
+        private volatile boolean hasMetadata;
+
+        /** Is null unless the producer is idempotent. */
+        private TransactionManager transactions;
+
+        /** Starts connecting in the background. A test's mock has no connections. */
+        public LeaderConnections(Producer<?, ?> producer, List<String> topics) throws ReflectiveOperationException {
+            this.producer = producer;
+            hasMetadata = !(producer instanceof KafkaProducer);
+            if (!hasMetadata) {
+                var metadata = (ProducerMetadata) read(KafkaProducer.class, producer, "metadata");
+                Object sender = read(KafkaProducer.class, producer, "sender");
+                var client = (KafkaClient) read(sender.getClass(), sender, "client");
+                transactions = (TransactionManager) read(sender.getClass(), sender, "transactionManager");
+
+                // The listener runs on the producer's network thread, which alone may use the client.
+                metadata.addClusterUpdateListener(unused -> connect(client, metadata, topics));
+                metadata.add(topics, System.currentTimeMillis());
+                client.wakeup();
+            }
+        }
+
+        private static Object read(Class<?> type, Object owner, String name) throws ReflectiveOperationException {
+            var field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        }
+
+        private void connect(KafkaClient client, ProducerMetadata metadata, List<String> topics) {
+            var cluster = metadata.fetch();
+            if (hasMetadata
+                    || !cluster.topics().containsAll(topics)
+                            && cluster.unauthorizedTopics().isEmpty()) {
+                return;
+            }
+
+            topics.forEach(
+                    topic -> cluster.availablePartitionsForTopic(topic).forEach(each -> leaders.add(each.leader())));
+            leaders.forEach(leader -> client.ready(leader, System.currentTimeMillis()));
+
+            // The metadata has needed one connection, so a leader that takes far longer than that is unreachable.
+            long metadataNanos = System.nanoTime() - startNanos;
+            waitNanos = Math.min(MAX_WAIT_NANOS, metadataNanos + Math.max(MIN_WAIT_NANOS, 2 * metadataNanos));
+            hasMetadata = true;
+        }
+
+        /** Waits for every leader's response and for the producer's ID, or until it is likely that one won't come. */
+        public void await() throws InterruptedException {
+            while (!isReady() && System.nanoTime() - startNanos < waitNanos) {
+                Thread.sleep(POLL_INTERVAL_MS);
+            }
+            hasMetadata = true;
+        }
+
+        private boolean isReady() {
+            return hasMetadata
+                    && (transactions == null || transactions.hasProducerId())
+                    && leaders.stream().allMatch(this::hasResponded);
+        }
+
+        /** The first response that the metrics count is the one to ApiVersions, which follows the authentication. */
+        private boolean hasResponded(Node leader) {
+            return producer.metrics().entrySet().stream()
+                    .filter(metric -> metric.getKey().name().equals("response-total"))
+                    .filter(metric -> ("node-" + leader.id())
+                            .equals(metric.getKey().tags().get("node-id")))
+                    .anyMatch(metric -> (Double) metric.getValue().metricValue() > 0);
         }
     }
 

@@ -43,8 +43,13 @@ spec:
               # The JVM options are those of perf in jbang-catalog.json, which keep the heap small.
               java -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC \
                 -XX:-UseShenandoahGC -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
-                -XX:G1ExpandByPercentOfAvailable=0 -XX:SurvivorRatio=2 -XX:InitialRAMPercentage=0.2 -XX:NewSize=192m \
-                -Xlog:disable -XX:+DisplayVMOutputToStderr -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
+                -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0 -XX:InitialRAMPercentage=0.2 \
+                -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g -XX:CompileCommand=quiet \
+                '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002' \
+                '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002' \
+                '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002' \
+                -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr \
+                -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
                 --start-at "$start" --hdr-log /tmp/perf.hlog 2>&1 &
               wait $! && cat /tmp/perf.hlog
           resources:

@@ -19,6 +19,7 @@
 //SOURCES ../lib/core/connection/Endpoint.java
 //SOURCES ../lib/core/connection/Failures.java
 //SOURCES ../lib/core/connection/LabCluster.java
+//SOURCES ../lib/core/connection/LeaderConnections.java
 //SOURCES ../lib/core/connection/NodeClient.java
 //SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java

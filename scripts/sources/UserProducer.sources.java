@@ -18,6 +18,7 @@
 //SOURCES ../lib/checks/stored/ResultWriter.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
+//SOURCES ../lib/core/connection/LeaderConnections.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/os/EarlierResult.java

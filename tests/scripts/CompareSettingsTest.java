@@ -325,7 +325,7 @@ class CompareSettingsTest {
     void atUnlimitedThroughputItReportsWhatTheLatenciesAre() {
         TestCluster.Run run = run(
                 new ArrayList<>(), "--throughput -1 --rounds 2 --setting acks=1 --setting acks=0 --setting acks=all");
-        assertTrue(run.err().contains("mostly time spent in the producers' buffers"), run.toString());
+        assertTrue(run.err().contains("include the time spent in the producers' buffers"), run.toString());
         assertTrue(run.err().contains("This table has 8 intervals."), run.toString());
     }
 

@@ -18,8 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteBufferDeserializer;
@@ -128,6 +130,38 @@ class ConsumerPerfTest {
             }
         }
         assertEquals(List.of(), wrong);
+    }
+
+    /** Apache's tool turns off Kafka's default check of the CRCs, and would create a mistyped topic. */
+    @Test
+    void theConsumerHasTheSettingsOfApachesToolAndCommitsItsLastOffsets() throws Exception {
+        Properties ours = new Properties();
+        ConsumerPerf script = new ConsumerPerf() {
+            @Override
+            Consumer<ByteBuffer, ByteBuffer> consumer(Properties properties) {
+                ours.putAll(properties);
+                return super.consumer(properties);
+            }
+        };
+        String[] words = words(ALL + "--group compared");
+
+        TestCluster.run((out, err, args) -> script.common.run(script, out, err, args), words)
+                .exits(0);
+
+        Properties theirs = new ApacheTool("ConsumerPerformance").clientProperties(words);
+        assertEquals(
+                Set.of("check.crcs", "allow.auto.create.topics"),
+                ApacheTool.differences(ConsumerConfig.configDef(), theirs, ours));
+        try (Admin admin = TestCluster.admin()) {
+            var committed = admin.listConsumerGroupOffsets("compared")
+                    .partitionsToOffsetAndMetadata()
+                    .get();
+            assertEquals(
+                    RECORDS,
+                    committed.values().stream()
+                            .mapToLong(OffsetAndMetadata::offset)
+                            .sum());
+        }
     }
 
     // ---- What Apache's tool gets wrong, or does not see ----

@@ -501,7 +501,7 @@ class FindMaxRateTest {
 
     @Test
     void whatIsNotReadBackIsAMissAtAnyRate() throws Exception {
-        LoadSummary.ReadBack read = new LoadSummary.ReadBack(999, 100, 1, 1, 0);
+        LoadSummary.ReadBack read = new LoadSummary.ReadBack(999, 100, 1, 1, 0, 0);
         FindMaxRate find = new FindMaxRate() {
             @Override
             Loaded load(double rate, Duration time) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.PrintStream;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -15,7 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** One of Apache's own tools, in a class loader of its own, so that not every command line needs a new JVM. */
 public class ApacheTool {
@@ -64,6 +71,43 @@ public class ApacheTool {
         for (String file : path.split(File.pathSeparator))
             urls.add(Path.of(file).toUri().toURL());
         return urls.toArray(URL[]::new);
+    }
+
+    /** Returns the properties that the load test would give its client. */
+    public Properties clientProperties(String... args) throws ReflectiveOperationException {
+        Class<?> tool = main.getDeclaringClass();
+        boolean isProducer = tool.getSimpleName().startsWith("Producer");
+        Class<?> options =
+                loader.loadClass(tool.getName() + (isProducer ? "$ConfigPostProcessor" : "$ConsumerPerfOptions"));
+        Constructor<?> parse = accessible(options.getConstructors()[0]);
+        if (isProducer) {
+            Object parsed = parse.newInstance(
+                    accessible(tool.getDeclaredMethod("argParser")).invoke(null), args);
+            return (Properties)
+                    accessible(options.getDeclaredField("producerProps")).get(parsed);
+        }
+        return (Properties) accessible(options.getMethod("props")).invoke(parse.newInstance((Object) args));
+    }
+
+    private static <T extends AccessibleObject> T accessible(T member) {
+        member.setAccessible(true);
+        return member;
+    }
+
+    /** Returns the names of the settings that differ, after the defaults are applied. Serializers are left out. */
+    public static Set<String> differences(ConfigDef definition, Properties one, Properties other) {
+        Set<String> names = new TreeSet<>();
+        definition.configKeys().forEach((name, key) -> {
+            if (!name.endsWith("serializer") && !Objects.equals(valueOf(key, one), valueOf(key, other))) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    private static Object valueOf(ConfigDef.ConfigKey key, Properties properties) {
+        Object value = properties.get(key.name);
+        return value == null ? key.defaultValue : ConfigDef.parseType(key.name, value, key.type);
     }
 
     public TestCluster.Run run(String... args) {

@@ -73,7 +73,7 @@ class JvmOptionsTest {
 
         assertEquals(
                 options("perf"),
-                Pattern.compile("-X\\S+")
+                Pattern.compile("-X[^\\s']+")
                         .matcher(manifest)
                         .results()
                         .map(MatchResult::group)

@@ -27,8 +27,9 @@ class SharedClassesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "CreateTopic, ConnectedAdmin Numbers Phrases",
-        "PerfTest, EarlierResult ConnectedAdmin Acks AffectedPartition ByteSize ClientHints MinIsrCap MinIsrs Numbers"
-                + " PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe StallDiagnosis Terminal",
+        "PerfTest, EarlierResult LeaderConnections ConnectedAdmin Acks AffectedPartition ByteSize ClientHints"
+                + " MinIsrCap MinIsrs Numbers PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe"
+                + " StallDiagnosis Terminal",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
@@ -38,9 +39,9 @@ class SharedClassesTest {
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",
-        "ResilientProducer, EarlierResult ConnectedAdmin Acks AffectedPartition ClientHints EventSink MinIsrCap"
-                + " MinIsrs Numbers OutputQueue PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe"
-                + " StallDiagnosis"
+        "ResilientProducer, EarlierResult LeaderConnections ConnectedAdmin Acks AffectedPartition ClientHints"
+                + " EventSink MinIsrCap MinIsrs Numbers OutputQueue PartitionReplicas PartitionState Phrases"
+                + " QuorumRequests ReleasablePipe StallDiagnosis"
     })
     void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));

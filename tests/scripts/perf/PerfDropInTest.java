@@ -5,10 +5,17 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.Properties;
+import java.util.Set;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.steps.perftest.Connector;
+import scripts.lib.steps.perftest.PerfVerdictTest;
+import scripts.lib.steps.perftest.TestLoads;
 import support.ApacheTool;
 import support.TestCluster;
 
@@ -180,6 +187,25 @@ class PerfDropInTest {
                     || !ours.out().isEmpty()) wrong.add("perf: " + line + "\n" + ours);
         }
         assertEquals(List.of(), wrong);
+    }
+
+    @Test
+    void theProducerHasTheSettingsOfApachesTool() throws Exception {
+        for (String line : List.of(PLAIN + B, PLAIN + B + "--transactional-id a --command-property acks=all")) {
+            Properties ours = new Properties();
+            Connector connector = new TestLoads.Offline() {
+                @Override
+                public Producer<byte[], byte[]> producer(Properties config) {
+                    ours.putAll(config);
+                    return new PerfVerdictTest.OnePartition();
+                }
+            };
+            TestLoads.run(connector, TestCluster.quiet(), TestCluster.quiet(), words(line));
+
+            assertEquals(
+                    Set.of(),
+                    ApacheTool.differences(ProducerConfig.configDef(), tool.clientProperties(words(line)), ours));
+        }
     }
 
     /** Covers the intended differences. */

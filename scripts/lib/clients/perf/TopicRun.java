@@ -29,7 +29,7 @@ public final class TopicRun implements ConsumerRebalanceListener {
     public final RecordCheck records = new RecordCheck(startMs);
     private final long start = System.nanoTime();
     private final RebalanceClock rebalances = new RebalanceClock(System::nanoTime);
-    private long lastRecords = start;
+    private Consumption untilLastRecords = Consumption.NONE;
     private String corruption;
 
     /**
@@ -49,8 +49,8 @@ public final class TopicRun implements ConsumerRebalanceListener {
                 long now = System.nanoTime();
                 if (!polled.isEmpty()) {
                     records.add(polled, System.currentTimeMillis());
-                    lastRecords = now;
-                } else if (now - lastRecords > patience.toNanos()) {
+                    untilLastRecords = until(now);
+                } else if (now - start - untilLastRecords.nanos() > patience.toNanos()) {
                     return End.NOTHING_MORE;
                 }
                 onPoll.accept(now);
@@ -77,7 +77,7 @@ public final class TopicRun implements ConsumerRebalanceListener {
 
     /** Returns the whole run, without the time in which it waited in vain for more. */
     public Consumption whole() {
-        return until(records.records() == 0 ? System.nanoTime() : lastRecords);
+        return records.records() == 0 ? until(System.nanoTime()) : untilLastRecords;
     }
 
     public int partitions() {

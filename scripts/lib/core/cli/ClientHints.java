@@ -4,6 +4,7 @@ import static scripts.lib.core.util.ExitCodes.*;
 
 import java.time.*;
 import java.util.*;
+import java.util.Arrays;
 import java.util.function.*;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,10 +20,19 @@ public final class ClientHints {
     private static final Map<String, String> LIBRDKAFKA_NAMES = Map.of(
             "sasl.username", "sasl.jaas.config",
             "sasl.password", "sasl.jaas.config",
-            "ssl.ca.location", "ssl.truststore.location");
+            "ssl.ca.location", "ssl.truststore.location",
+            "compression.codec", "compression.type",
+            "max.in.flight", "max.in.flight.requests.per.connection",
+            "queue.buffering.max.ms", "linger.ms",
+            "request.required.acks", "acks");
 
-    /** A less similar name, such as schema.registry.url, probably belongs to a plug-in. */
-    private static final double MIN_SIMILARITY = 0.65;
+    /** A name with more mistakes than this, such as schema.registry.url, probably belongs to a plug-in. */
+    private static final int MAX_TYPOS = 3;
+
+    private static final int LETTERS_PER_TYPO = 5;
+
+    /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
+    private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
     /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
     public static Map<String, String> parse(List<String> pairs) {
@@ -38,11 +48,22 @@ public final class ClientHints {
         return properties;
     }
 
-    /** A client silently ignores a property that it doesn't know. */
+    /**
+     * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
+     * harmless
+     * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+     */
     public static void checkSpelling(Properties properties, Consumer<String> warnings) {
         for (String name : properties.stringPropertyNames()) {
-            String unknown = "The Kafka client has no property " + name + ".";
-            correct(name).ifPresent(correction -> warnings.accept(unknown + " Did you mean " + correction + "?"));
+            String meant = correct(name).orElse(name);
+            if (!properties.get(name).equals(properties.get(meant))) {
+                String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
+                boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
+                if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
+                    throw new Exit(USAGE, message);
+                }
+                warnings.accept(message);
+            }
         }
     }
 
@@ -69,24 +90,45 @@ public final class ClientHints {
 
     static Optional<String> correct(String name) {
         // Most names belong to the producer, and the other clients' names take time to load.
-        if (ProducerConfig.configNames().contains(name)) {
+        if (ProducerConfig.configNames().contains(name) || name.matches(OTHER_PROGRAMS_NAMES)) {
             return Optional.empty();
         }
 
         Set<String> known = new TreeSet<>(ProducerConfig.configNames());
         known.addAll(ConsumerConfig.configNames());
         known.addAll(AdminClientConfig.configNames());
-        String closest = Collections.max(known, Comparator.comparing(other -> similarity(name, other)));
-        boolean isTypo = !known.contains(name) && similarity(name, closest) > MIN_SIMILARITY;
-        return Optional.ofNullable(LIBRDKAFKA_NAMES.getOrDefault(name, isTypo ? closest : null));
+        String written = letters(name);
+        return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
+                .or(() -> known.stream()
+                        .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
+                        .min(Comparator.comparing(other -> typos(written, letters(other)))));
     }
 
-    /** Returns the share of the name's letter pairs that occur in the other name. A shorter name wins a tie. */
-    private static double similarity(String name, String other) {
-        String written = name.toLowerCase(Locale.ROOT).replace('_', '.');
-        long shared = IntStream.range(1, written.length())
-                .filter(i -> other.contains(written.substring(i - 1, i + 1)))
-                .count();
-        return shared / (written.length() - 1.0) - other.length() / 10_000.0;
+    private static String letters(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+    }
+
+    /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */
+    private static boolean isNearMiss(String written, String known) {
+        return typos(written, known) <= Math.min(MAX_TYPOS, Math.max(1, known.length() / LETTERS_PER_TYPO))
+                || known.startsWith(written) && 2 * written.length() > known.length()
+                || written.matches(known.replaceFirst("^enable", "") + "(ms|bytes|kb|mb)?")
+                || Arrays.equals(
+                        written.chars().sorted().toArray(),
+                        known.chars().sorted().toArray());
+    }
+
+    /** Returns the number of letters that must be added, removed or replaced. */
+    private static int typos(String written, String known) {
+        int[] row = IntStream.rangeClosed(0, known.length()).toArray();
+        for (char letter : written.toCharArray()) {
+            int[] above = row.clone();
+            row[0]++;
+            for (int i = 1; i < row.length; i++) {
+                int replaced = above[i - 1] + (letter == known.charAt(i - 1) ? 0 : 1);
+                row[i] = Math.min(replaced, Math.min(above[i], row[i - 1]) + 1);
+            }
+        }
+        return row[known.length()];
     }
 }

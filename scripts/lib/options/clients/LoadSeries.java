@@ -38,7 +38,7 @@ public final class LoadSeries {
     public LoadResult run(Connector connector, Load load, Consumer<LoadListener.Progress> observer) throws Exception {
         LoadOptions.checkRateAndTimeout(load.pace.recordsPerSecond(), common.options.timeout);
         if (contents == null) {
-            contents = options.toContents(Long.MAX_VALUE, common::sayOnce, line -> {});
+            contents = options.toContents(line -> {});
             usersFile = options.configFile().or(() -> Optional.ofNullable(common.options.commandConfig));
         }
         var settings =

@@ -79,19 +79,20 @@ class ContentOptions {
         Usage.refuse(isNumeric && keys > 0, "Use --keys or --key-distribution, not both.");
 
         return switch (keyDistribution) {
-            case RANGE -> (index, random) -> Utils.utf8(Long.toString(index % keyRange));
-            case RANDOM -> (index, random) -> Utils.utf8(Integer.toString(random.nextInt(keyRange)));
-            case NONE -> keys == 0 ? Generator.NONE : (index, random) -> Utils.utf8("key-" + random.nextInt(keys));
+            case RANGE -> (index, random, previous) -> Utils.utf8(Long.toString(index % keyRange));
+            case RANDOM -> (index, random, previous) -> Utils.utf8(Integer.toString(random.nextInt(keyRange)));
+            case NONE ->
+                keys == 0 ? Generator.NONE : (index, random, previous) -> Utils.utf8("key-" + random.nextInt(keys));
         };
     }
 
-    Generator toValues(long records, Consumer<String> resultLines) {
+    Generator toValues(Consumer<String> resultLines) {
         int sources = Collections.frequency(List.of(recordSize != null, payloadFile != null, monotonic), true);
         Usage.refuse(sources != 1, "Specify exactly one of --record-size, --payload-file and --payload-monotonic.");
         if (monotonic) {
-            return (index, random) -> Utils.utf8(Long.toString(index));
+            return (index, random, previous) -> Utils.utf8(Long.toString(index));
         } else if (recordSize != null) {
-            return recordSize.letters(records, seed);
+            return recordSize;
         }
 
         try {
@@ -99,7 +100,7 @@ class ContentOptions {
             Usage.refuse(payloads.length == 0, "--payload-file " + payloadFile + " is empty.");
             resultLines.accept("Reading payloads from: " + payloadFile.toAbsolutePath());
             resultLines.accept("Number of records read: " + payloads.length);
-            return (index, random) -> payloads[random.nextInt(payloads.length)];
+            return (index, random, previous) -> payloads[random.nextInt(payloads.length)];
         } catch (IOException e) {
             throw new Exit(USAGE, "Cannot read --payload-file " + payloadFile + ": " + Failures.reason(e) + ".");
         }

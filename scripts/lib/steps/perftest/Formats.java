@@ -98,7 +98,8 @@ public final class Formats {
         if (read != null) {
             fields.putAll(Output.ordered(
                     "read", read.records(), "readPerSec", read.perSec(), "readMbPerSec", read.mbPerSec()));
-            fields.putAll(Output.ordered("missing", read.missing(), "readTwice", read.twice()));
+            fields.putAll(
+                    Output.ordered("missing", read.missing(), "unread", read.unread(), "readTwice", read.twice()));
         }
         return fields;
     }

@@ -2,9 +2,10 @@ package scripts.lib.steps.perftest;
 
 import java.util.SplittableRandom;
 
-/** Supplies a record's key or value. Anything costly is computed in advance, so that it doesn't slow the run. */
+/** Supplies a record's key or value. */
 public interface Generator {
-    Generator NONE = (index, random) -> null;
+    Generator NONE = (index, random, previous) -> null;
 
-    byte[] generate(long index, SplittableRandom random);
+    /** May overwrite and return the thread's previous result, because send() copies a record before it returns. */
+    byte[] generate(long index, SplittableRandom random, byte[] previous);
 }

@@ -40,14 +40,8 @@ public class LoadOptions {
     CommandLine.Model.CommandSpec spec;
 
     /** Call this only once, because the payload file may be a pipe. */
-    public LoadSettings.Contents toContents(long records, Consumer<String> warnings, Consumer<String> resultLines) {
-        String size = String.join("", spec.findOption("--record-size").stringValues());
-        if (size.matches("\\d{1,3}(,\\d{3})+") && !content.recordSize.isConstant()) {
-            String advice = "For a single size, omit the comma.";
-            warnings.accept("--record-size " + size + " is read as a list of sizes. " + advice);
-        }
-
-        return new LoadSettings.Contents(content.toKeys(), content.toValues(records, resultLines), content.seed);
+    public LoadSettings.Contents toContents(Consumer<String> resultLines) {
+        return new LoadSettings.Contents(content.toKeys(), content.toValues(resultLines), content.seed);
     }
 
     public LoadSettings.Workload toWorkload(Optional<String> otherTopics, LoadSettings.Contents contents) {

@@ -102,7 +102,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         explainLatencies(result);
 
         List<String> fileErrors = result.fileErrors();
-        List<String> missed = missedObjectives(run.withoutWarmup());
+        List<String> missed = missedObjectives(run);
         fileErrors.forEach(messages);
         missed.forEach(messages);
 
@@ -111,7 +111,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
             return INTERRUPTED;
         } else if (run.records() == 0 && (!run.interrupted() || run.failed() > 0)) {
             return ALL_FAILED;
-        } else if (run.read() != null && run.read().missing() > 0 && !run.interrupted()) {
+        } else if (run.read() != null && run.read().missing() > 0) {
             return INCOMPLETE;
         } else if (!missed.isEmpty()) {
             return MISSED;
@@ -151,6 +151,11 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
             output.say("Read back " + Phrases.countOf(run.read().records(), "record") + ", with "
                     + Phrases.countOf(run.read().missing(), "acknowledged record") + " missing and "
                     + Phrases.countOf(run.read().twice(), "duplicate") + ".");
+            if (run.read().unread() > 0) {
+                output.say(
+                        "The run ended before it had read %s.",
+                        Phrases.countOf(run.read().unread(), "more record"));
+            }
         }
     }
 
@@ -159,14 +164,18 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         LoadSummary steady = result.summary().withoutWarmup();
         if (hasWarmup) {
             String warmup = Phrases.countOf(measurement.warmupRecords, "record");
-            output.say("The figures below and the SLO checks exclude the warm-up of %s.", warmup);
+            output.say("The figures below and their SLOs exclude the warm-up of %s.", warmup);
         }
         Formats.table(steady.latencies()).forEach(messages);
 
-        if (throughput < 0) {
-            output.say("With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
-                    + " show how fast the brokers respond.");
-        } else if (!steady.reached(throughput)) {
+        double queuedMs = result.averageOf("record-queue-time-avg");
+        double requestMs = result.averageOf("request-latency-avg");
+        if (throughput < 0 && queuedMs > requestMs) {
+            output.say(
+                    "The latency is mostly time spent in the producer's buffer, where a batch waited %.1f ms on"
+                            + " average. Its request took %.1f ms.",
+                    queuedMs, requestMs);
+        } else if (throughput > 0 && !steady.reached(throughput)) {
             double reached = steady.recordsPerSec();
             output.say("The load test reached only %.1f of the requested %.0f records/s.", reached, throughput);
         }
@@ -186,11 +195,11 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
 
     /** A run that kept its pace still measures a lower rate, because it includes the wait for the last response. */
     private List<String> missedObjectives(LoadSummary run) {
-        return measurement.objectives.stream()
-                .filter(slo ->
-                        !(slo.figure().equals("throughput") && slo.limit() <= throughput && run.reached(throughput)))
-                .flatMap(slo -> slo.missed(run).stream())
+        boolean keptPace = run.withoutWarmup().reached(throughput);
+        List<Objective> open = measurement.objectives.stream()
+                .filter(slo -> !(slo.figure().equals("throughput") && slo.limit() <= throughput && keptPace))
                 .toList();
+        return Objective.missed(open, run);
     }
 
     /** A terminal would wrap a long line in the middle of a figure, so this breaks it after a comma instead. */

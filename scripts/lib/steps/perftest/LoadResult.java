@@ -27,6 +27,16 @@ public record LoadResult(
                 && (rate < 0 || !summary.withoutWarmup().reached(rate));
     }
 
+    /** Averages a metric over the producers. It covers about the last minute, and is NaN if it wasn't measured. */
+    double averageOf(String metric) {
+        return metrics.entrySet().stream()
+                .filter(each -> each.getKey().name().equals(metric)
+                        && each.getKey().group().equals("producer-metrics"))
+                .mapToDouble(each -> (Double) each.getValue().metricValue())
+                .average()
+                .orElse(Double.NaN);
+    }
+
     /** This JVM's garbage collections. Concurrent cycles are left out, because they don't pause it. */
     public record GcPauses(long count, long ms) {
         static final GcPauses NONE = new GcPauses(0, 0);

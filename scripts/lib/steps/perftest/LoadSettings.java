@@ -22,7 +22,7 @@ public record LoadSettings(Workload workload, Pace pace, Recording recording) {
         /** Returns a workload in which one producer sends records without keys. */
         public static Workload of(String topic, int recordBytes) {
             Sizes sizes = new Sizes(new TreeMap<>(Map.of(1.0, new Sizes.Range(recordBytes, recordBytes))));
-            Contents contents = new Contents(Generator.NONE, sizes.letters(Long.MAX_VALUE, 0), 0);
+            Contents contents = new Contents(Generator.NONE, sizes, 0);
             return new Workload(List.of(topic), contents, 1, false, DEFAULT_TRANSACTION_MS);
         }
     }

@@ -57,6 +57,8 @@ public record LoadSummary(
 
     public record Interval(LoadSummary summary, boolean isSteady) {}
 
-    /** A record is missing if it was acknowledged, but wasn't read within the timeout. */
-    public record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
+    /**
+     * A record is missing if it was acknowledged, but wasn't read within the timeout. After an interrupt, it is unread.
+     */
+    public record ReadBack(long records, double perSec, double mbPerSec, long missing, long unread, long twice) {}
 }

@@ -37,6 +37,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.LeaderConnections;
 import scripts.lib.core.observer.StallDiagnosis;
 import scripts.lib.core.util.ExitCodes.Exit;
 
@@ -154,10 +155,11 @@ public final class LoadTest {
             long end = plan.dueWithin(plan.lengthNanos);
             boolean isInTransaction = false;
             long commitNanos = 0;
+            byte[] value = null;
 
             while (next < end) {
-                byte[] key = contents.keys().generate(next, random);
-                byte[] value = contents.values().generate(next, random);
+                byte[] key = contents.keys().generate(next, random, null);
+                value = contents.values().generate(next, random, value);
                 long dueNanos = plan.dueNanos(next);
                 long nowNanos = sleepUntil(dueNanos);
                 if (plan.isOver(nowNanos)) {
@@ -170,8 +172,10 @@ public final class LoadTest {
                     commitNanos = nowNanos + MILLISECONDS.toNanos(workload.transactionMs());
                 }
 
-                TimedRecord record = new TimedRecord(key, value, next, isPaced ? dueNanos : nowNanos, nowNanos);
-                producer.send(record, record);
+                TimedSend send = new TimedSend(next, value.length, isPaced ? dueNanos : nowNanos, nowNanos);
+                String topic = topics[(int) (next % topics.length)];
+                producer.send(
+                        new ProducerRecord<>(topic, null, null, key, value, headersFor(next, send.dueNanos)), send);
                 next += workload.producers();
 
                 if (isInTransaction && nowNanos - commitNanos >= 0) {
@@ -186,19 +190,19 @@ public final class LoadTest {
             producer.flush();
         }
 
-        /** The record is its own callback, so that timing it allocates nothing more. */
-        private final class TimedRecord extends ProducerRecord<byte[], byte[]> implements Callback {
-            private final Tally tally;
+        /** A full buffer holds very many of these, so they don't keep their records alive. */
+        private final class TimedSend implements Callback {
             private final long index;
+            private final int bytes;
             private final long dueNanos;
             private final long sentNanos;
 
-            TimedRecord(byte[] key, byte[] value, long index, long dueNanos, long sentNanos) {
-                super(topics[(int) (index % topics.length)], null, null, key, value, headersFor(index, dueNanos));
+            TimedSend(long index, int bytes, long dueNanos, long sentNanos) {
+                this.bytes = bytes;
                 this.index = index;
                 this.dueNanos = dueNanos;
                 this.sentNanos = sentNanos;
-                tally = tallies.of(index);
+                Tally tally = tallies.of(index);
                 if (sentNanos < tally.firstSendNanos) {
                     tally.firstSendNanos = sentNanos;
                 }
@@ -208,11 +212,11 @@ public final class LoadTest {
             public void onCompletion(RecordMetadata metadata, Exception error) {
                 long nowNanos = System.nanoTime();
                 if (error != null) {
-                    recordFailure(this, error, nowNanos);
+                    recordFailure(this, tallies.of(index), error, nowNanos);
                     return;
                 }
 
-                tally.acknowledged(nowNanos, sentNanos, dueNanos, value().length);
+                tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                 if (isReadBack) {
                     acknowledged.set((int) index);
                 }
@@ -222,9 +226,10 @@ public final class LoadTest {
             }
         }
 
+        /** Returns null if a record needs no headers. */
         private List<Header> headersFor(long index, long dueNanos) {
             if (!isReadBack) {
-                return List.of();
+                return null;
             }
 
             ByteBuffer identity = ByteBuffer.allocate(IDENTITY_BYTES);
@@ -282,11 +287,11 @@ public final class LoadTest {
     }
 
     /** This needs a lock, because failures arrive on both the sending threads and the network threads. */
-    private synchronized void recordFailure(Sender.TimedRecord record, Exception error, long nowNanos) {
+    private synchronized void recordFailure(Sender.TimedSend record, Tally tally, Exception error, long nowNanos) {
         long waitedNanos = nowNanos - record.sentNanos;
         if (isInterrupted) {
             // Our own close aborted this send. Its wait counts, because it may be the reason for the interrupt.
-            record.tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
+            tally.recordSend(nowNanos, record.sentNanos, record.dueNanos, 0);
             failures.of(record.index).record(LatencyKind.UNANSWERED, waitedNanos, 1);
             return;
         }
@@ -415,7 +420,7 @@ public final class LoadTest {
         }
     }
 
-    /** Fetches the metadata and finds the transaction coordinator, so that the first record doesn't wait. */
+    /** Connects to the leaders and the transaction coordinator, so that the first record doesn't wait. */
     private void connect() throws Exception {
         recording.checkFiles();
         String topicId =
@@ -423,6 +428,7 @@ public final class LoadTest {
         String topic = workload.topics().get(0);
         ledger = recording.ledger().map(file -> new RangeLedger(file, runId, topic, topicId, clients.properties()));
 
+        List<LeaderConnections> connections = new ArrayList<>();
         for (int i = 0; i < workload.producers(); i++) {
             String suffix = i == 0 ? "" : "-" + (i + 1);
             String clientId = clients.properties().getProperty("client.id", "perf-producer-client");
@@ -431,6 +437,7 @@ public final class LoadTest {
 
             Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
             senders.add(new Sender(producer, i));
+            connections.add(new LeaderConnections(producer, workload.topics()));
             workload.topics().forEach(producer::partitionsFor);
             if (isTransactional) {
                 producer.initTransactions();
@@ -439,6 +446,9 @@ public final class LoadTest {
         if (workload.isReadBack()) {
             reader = Optional.of(new Reader());
             reader.orElseThrow().seekToEnd();
+        }
+        for (LeaderConnections leaders : connections) {
+            leaders.await();
         }
     }
 
@@ -552,7 +562,10 @@ public final class LoadTest {
         double seconds = Math.max(lastNanos - schedule.startNanos, 1) / 1e9;
         long records = finished.records;
         double mbPerSec = finished.bytes / LoadSummary.BYTES_PER_MB / seconds;
-        return new LoadSummary.ReadBack(records, records / seconds, mbPerSec, countUnread(), finished.duplicates);
+        long unread = countUnread();
+        long missing = isInterrupted ? 0 : unread;
+        return new LoadSummary.ReadBack(
+                records, records / seconds, mbPerSec, missing, unread - missing, finished.duplicates);
     }
 
     private int countUnread() {

@@ -18,7 +18,7 @@ class MeasurementOptions {
             converter = ObjectiveParser.class,
             description = "Exit with code 15 if the run misses any of these comma-separated SLOs. You can set an upper"
                     + " limit on latency (p99=50ms, avg=10ms, max=1s), end-to-end latency (e2e-p99.9=1s) or"
-                    + " the number of failed sends (failed=0). You can also require a minimum rate in records"
+                    + " the number of failed sends (default: failed=0). You can also require a minimum rate in records"
                     + " or MB per second (throughput=9000, mb=9).")
     List<Objective> objectives = List.of();
 
@@ -32,7 +32,7 @@ class MeasurementOptions {
             names = "--warmup-records",
             paramLabel = "N",
             description = "Treat the first N records as a warm-up. These records are excluded from the latency table,"
-                    + " the --slo checks and the --hdr-log file.")
+                    + " the --hdr-log file and every --slo check except failed.")
     long warmupRecords;
 
     @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")

@@ -1,5 +1,7 @@
 package scripts.lib.steps.perftest;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.HdrHistogram.Histogram;
 import scripts.lib.core.util.Phrases;
@@ -32,6 +34,22 @@ public record Objective(String text, LatencyKind kind, String figure, double lim
         return rank > 100 + ROUNDING_ERROR ? Double.POSITIVE_INFINITY : Latencies.ms(us, "p" + Math.min(rank, 100));
     }
 
+    /** Explains each missed objective. No send may fail, even during the warm-up, unless an objective allows it. */
+    public static List<String> missed(List<Objective> objectives, LoadSummary run) {
+        List<String> missed = new ArrayList<>();
+        for (Objective slo : objectives) {
+            slo.missed(slo.limitsFailures() ? run : run.withoutWarmup()).ifPresent(missed::add);
+        }
+        if (run.failed() > 0 && run.records() > 0 && objectives.stream().noneMatch(Objective::limitsFailures)) {
+            missed.add(Phrases.countOf(run.failed(), "send") + " failed, and none may fail without --slo failed=N.");
+        }
+        return missed;
+    }
+
+    public boolean limitsFailures() {
+        return figure.equals("failed");
+    }
+
     public boolean atLeast() {
         return figure.equals("throughput") || figure.equals("mb");
     }
@@ -45,9 +63,10 @@ public record Objective(String text, LatencyKind kind, String figure, double lim
         } else if (Double.isNaN(value)) {
             return Optional.of(missed + "The run didn't measure this latency.");
         } else if (Double.isInfinite(value)) {
-            return Optional.of(missed + Phrases.countOf(run.failed(), "send") + " failed.");
+            return Optional.of(
+                    missed + Phrases.countOf(run.failed(), "send") + " failed. Each counts as infinitely slow.");
         }
-        String unit = atLeast() || figure.equals("failed") ? "" : " ms";
+        String unit = atLeast() || limitsFailures() ? "" : " ms";
         return Optional.of(missed + Phrases.fill("The measured value was %.2f%s.", value, unit));
     }
 }

@@ -1,3 +1,6 @@
+// Apache's tool has a heap of 512 MB even on a machine with 1 GB.
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65
+
 package scripts.lib.steps.perftest;
 
 import java.io.PrintWriter;
@@ -46,7 +49,9 @@ import scripts.lib.core.connection.Clients;
             "",
             "Latency is reported as service time, which is the time from the send() call to the acknowledgement. If you"
                     + " limit the rate, perf also reports response time. Response time is measured from when a record"
-                    + " was scheduled to be sent, so it includes any time that the producer was stalled."
+                    + " was scheduled to be sent, so it includes any time that the producer was stalled.",
+            "",
+            "The exit code is 15 if a send fails or an SLO is missed, and 16 if every send fails."
         },
         customSynopsis = {
             "perf --topic TOPIC (--num-records N | --duration DURATION)",
@@ -143,7 +148,7 @@ public class PerfTestCommand implements Callable<Integer> {
         }
 
         LoadSettings.Recording recording = measurement.toRecording();
-        LoadSettings.Contents contents = load.toContents(count, warnings, output::print);
+        LoadSettings.Contents contents = load.toContents(output::print);
         Duration length = duration == null ? LoadSettings.Pace.FOREVER : duration;
         LoadSettings.Pace pace = new LoadSettings.Pace(throughput, count, length, warmup, Optional.ofNullable(startAt));
         return new LoadSettings(load.toWorkload(Optional.empty(), contents), pace, recording);

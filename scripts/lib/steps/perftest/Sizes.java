@@ -1,43 +1,53 @@
 package scripts.lib.steps.perftest;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 
-/** A weighted mix of size ranges. Each key is the sum of the weights up to and including its range. */
-record Sizes(NavigableMap<Double, Range> ranges) {
-    private static final int MAX_POOL_VALUES = 65_536;
-    private static final int POOL_BYTES = 4 << 20;
+/**
+ * Generates values of random letters from A to Z, like Apache's tool. Their sizes are a weighted mix of ranges, in
+ * which
+ * each key is the sum of the weights up to and including its range.
+ */
+final class Sizes implements Generator {
+    private static final int LETTERS = 'Z' - 'A' + 1;
+    private static final long EVERY_OTHER_BYTE = 0x00ff_00ff_00ff_00ffL;
+    private static final long EIGHT_TIMES_A = 0x0101_0101_0101_0101L * 'A';
 
-    /** A mix needs a larger pool to include its rare sizes. */
-    private static final int MIXED_POOL_BYTES = 64 << 20;
+    private final NavigableMap<Double, Range> ranges;
+    private final Range first;
 
     record Range(int minBytes, int maxBytes) {}
 
-    boolean isConstant() {
-        Range first = ranges.firstEntry().getValue();
-        return ranges.size() == 1 && first.minBytes == first.maxBytes;
+    Sizes(NavigableMap<Double, Range> ranges) {
+        this.ranges = ranges;
+        first = ranges.firstEntry().getValue();
     }
 
-    /** Uses A to Z, like Apache's tool. If a value appeared twice in a batch, it would compress too well. */
-    Generator letters(long records, long seed) {
-        SplittableRandom sizes = new SplittableRandom(seed);
-        SplittableRandom letters = new SplittableRandom(seed);
-        List<byte[]> values = new ArrayList<>();
-        long freeBytes = isConstant() ? POOL_BYTES : MIXED_POOL_BYTES;
-        while (values.size() < Math.min(MAX_POOL_VALUES, records) && (freeBytes > 0 || values.size() < 2)) {
-            double weight = sizes.nextDouble() * ranges.lastKey();
-            Range range = ranges.higherEntry(weight).getValue();
-            byte[] value = new byte[range.minBytes + sizes.nextInt(range.maxBytes - range.minBytes + 1)];
-            for (int i = 0; i < value.length; i++) {
-                value[i] = (byte) ('A' + letters.nextInt('Z' - 'A' + 1));
-            }
-            values.add(value);
-            freeBytes -= value.length;
-        }
+    /** Every value is new, because one that appeared twice in a batch would compress too well. */
+    @Override
+    public byte[] generate(long index, SplittableRandom random, byte[] previous) {
+        Range range = ranges.size() == 1
+                ? first
+                : ranges.higherEntry(random.nextDouble(ranges.lastKey())).getValue();
+        int size =
+                range.minBytes == range.maxBytes ? range.minBytes : random.nextInt(range.minBytes, range.maxBytes + 1);
 
-        byte[][] pool = values.toArray(byte[][]::new);
-        return (index, random) -> pool[(int) (index % pool.length)];
+        ByteBuffer value = ByteBuffer.wrap(previous != null && previous.length == size ? previous : new byte[size]);
+        int position = 0;
+        for (; position <= size - Long.BYTES; position += Long.BYTES) {
+            value.putLong(position, toLetters(random.nextLong()));
+        }
+        for (long letters = toLetters(random.nextLong()); position < size; letters >>>= Byte.SIZE) {
+            value.put(position++, (byte) letters);
+        }
+        return value.array();
+    }
+
+    /** Scales eight random bytes to letters at once. A byte times 26 needs two bytes, so each half goes separately. */
+    private static long toLetters(long bytes) {
+        long even = (bytes & EVERY_OTHER_BYTE) * LETTERS >>> Byte.SIZE & EVERY_OTHER_BYTE;
+        long odd = (bytes >>> Byte.SIZE & EVERY_OTHER_BYTE) * LETTERS & ~EVERY_OTHER_BYTE;
+        return (even | odd) + EIGHT_TIMES_A;
     }
 }

@@ -19,7 +19,13 @@ class SizesParser implements ITypeConverter<Sizes> {
         String invalid = "'" + text + "' is not a positive size such as 1000, 16KiB, 100-2000 or 200:9,10KiB:1";
         NavigableMap<Double, Sizes.Range> ranges = new TreeMap<>();
         double totalWeight = 0;
-        for (String part : text.replaceAll(",(?=000\\b)", "").split(",", -1)) {
+        String list = text.replaceAll(",(?=000\\b)", "");
+        if (list.matches("(.*,)?[^:,]*\\d *, *\\d.*")) {
+            throw new TypeConversionException("'" + text + "' could be one size or several. Write a size without a"
+                    + " comma, or give each size a weight, as in 100:1,500:1");
+        }
+
+        for (String part : list.split(",", -1)) {
             Matcher range = RANGE.matcher(part.trim());
             if (!range.matches()) {
                 throw new TypeConversionException(invalid);

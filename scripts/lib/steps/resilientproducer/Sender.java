@@ -12,6 +12,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.LeaderConnections;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.core.util.Phrases;
 
@@ -359,9 +361,14 @@ public class Sender {
                 isResilient ? MAX_BLOCK_MS : settings.delivery().sendTimeout().toMillis();
         config.putIfAbsent("max.block.ms", String.valueOf(blockMs));
 
+        List<LeaderConnections> connections = new ArrayList<>();
         for (int number = 1; number <= pace.producers(); number++) {
             String id = settings.identity().producerId() + (pace.producers() == 1 ? "" : "-" + number);
             lanes.add(new Lane(number, id, Clients.create(this::newProducer, config)));
+            connections.add(new LeaderConnections(lanes.get(number - 1).producer, List.of(settings.topic())));
+        }
+        for (LeaderConnections leaders : connections) {
+            leaders.await();
         }
 
         if (settings.ledger().isPresent()) {

@@ -2,6 +2,7 @@ package scripts.lib.clients.perf;
 
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -64,6 +66,23 @@ class TopicRunTest {
         assertEquals("1.5000, 0.5000, 1500, 500.0000", second.since(first).amounts(second));
         assertEquals("0, 1000, 0.5000, 500.0000", second.since(first).times());
         assertEquals("0, 0, 0.0000, 0.0000", Consumption.NONE.times(), "no time has passed");
+    }
+
+    @Test
+    void aRebalanceAfterTheLastRecordIsNotPartOfTheRun() {
+        TopicRun run = new TopicRun();
+        MockConsumer<String, String> consumer = new MockConsumer<>("earliest");
+        consumer.assign(List.of(ZERO));
+        consumer.updateBeginningOffsets(Map.of(ZERO, 0L));
+        consumer.addRecord(new ConsumerRecord<>("t", 0, 0, "key", "value"));
+        run.onPartitionsAssigned(List.of(ZERO));
+        run.read(consumer, 2, Duration.ofMillis(100), now -> {});
+        Consumption before = run.whole();
+
+        run.onPartitionsRevoked(List.of(ZERO));
+
+        assertEquals(1, before.records());
+        assertEquals(before, run.whole());
     }
 
     // ---- Records ----

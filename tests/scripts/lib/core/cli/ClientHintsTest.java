@@ -3,7 +3,11 @@ package scripts.lib.core.cli;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +28,14 @@ class ClientHintsTest {
         "compresion.type, compression.type",
         "idempotence, enable.idempotence",
         "max.inflight.requests, max.in.flight.requests.per.connection",
+        "ack, acks",
+        "max.in.flight, max.in.flight.requests.per.connection",
+        "acsk, acks",
+        "batchSize, batch.size",
+        "batch.size.bytes, batch.size",
+        "compression, compression.type",
+        "compression.codec, compression.type",
+        "fetch.wait.max.ms, fetch.max.wait.ms",
         "sasl.mechanisms, sasl.mechanism",
         "sasl.username, sasl.jaas.config",
         "ssl.ca.location, ssl.truststore.location"
@@ -43,6 +55,12 @@ class ClientHintsTest {
                 "schema.registry.url",
                 "basic.auth.credentials.source",
                 "specific.avro.reader",
+                "schema.registry.ssl.truststore.location",
+                "auto.register.schemas",
+                "topic",
+                "partitioner",
+                "ssl.enabled",
+                "password",
                 "apicurio.registry.url"
             })
     void aNameThatMayBeRightIsNot(String written) {
@@ -50,18 +68,30 @@ class ClientHintsTest {
     }
 
     @Test
-    void eachWayToGiveItWarnsOnce(@TempDir Path folder) throws Exception {
+    void eachWayToGiveItIsRefused(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("client.properties"), "linger=50");
         String warning = "The Kafka client has no property linger. Did you mean linger.ms?\n";
         String perf = "--topic t --num-records 1 --throughput 1 --record-size 1 -b localhost:1";
-        assertWarns(warning, TestCluster.run(PerfTest::run, (perf + " --command-config " + file).split(" ")));
-        assertWarns(warning, TestCluster.run(PerfTest::run, (perf + " --command-property linger=50").split(" ")));
+        assertRefuses(warning, TestCluster.run(PerfTest::run, (perf + " --command-config " + file).split(" ")));
+        assertRefuses(warning, TestCluster.run(PerfTest::run, (perf + " --command-property linger=50").split(" ")));
         String[] compared = "--topic t --record-size 9 --setting linger=50 --setting acks=1 -b localhost:1".split(" ");
-        assertWarns(warning, TestCluster.run(CompareSettings::run, compared));
+        assertRefuses(warning, TestCluster.run(CompareSettings::run, compared));
     }
 
-    private static void assertWarns(String warning, TestCluster.Run run) {
-        assertEquals(10, run.code(), run.toString());
+    @Test
+    void aFileThatLibrdkafkaSharesIsAccepted() {
+        Properties shared = new Properties();
+        shared.putAll(Map.of("sasl.mechanism", "PLAIN", "sasl.mechanisms", "PLAIN", "sasl.username", "shop"));
+        List<String> warnings = new ArrayList<>();
+
+        ClientHints.checkSpelling(shared, warnings::add);
+
+        assertEquals(
+                List.of("The Kafka client has no property sasl.username. Did you mean sasl.jaas.config?"), warnings);
+    }
+
+    private static void assertRefuses(String warning, TestCluster.Run run) {
+        assertEquals(Cli.USAGE, run.code(), run.toString());
         assertEquals(2, run.err().split(Pattern.quote(warning), -1).length, run.err());
     }
 

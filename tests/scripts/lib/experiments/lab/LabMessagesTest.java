@@ -241,7 +241,7 @@ class LabMessagesTest {
             }
         assertTrue(
                 EN.text("load.means", 47032.3, 44.85).contains("47,032 records/s (44.9 MB/s)")
-                        && EN.text("load.means", 1.0, 1.0).contains("the producer's buffer. This latency"),
+                        && EN.text("load.means", 1.0, 1.0).contains("the producer's buffer. It therefore"),
                 EN.text("load.means", 1.0, 1.0));
         assertTrue(
                 RU.text("load.means", 47032.3, 44.85)

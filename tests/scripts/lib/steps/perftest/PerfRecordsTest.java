@@ -81,18 +81,13 @@ class PerfRecordsTest {
     }
 
     @Test
-    void aMixThatLooksLikeANumberIsSaidToBeOne() {
-        String mix = "--record-size 1,500 is read as a list of sizes. For a single size, omit the comma.";
-        assertEquals(
-                1,
-                run("--topic t --record-size 1,500")
-                        .err()
-                        .lines()
-                        .filter(mix::equals)
-                        .count());
-        for (String clear : List.of("1,000", "100:1,500:1", "100-200,500", "1500", "1KiB,500")) {
-            assertFalse(run("--topic t --record-size " + clear).err().contains("is read as a list"), clear);
+    void aMixThatLooksLikeANumberIsRefused() {
+        for (String unclear : List.of("1,500", "100-1,500", "1,5KiB", "1,000,500", "200:9,1,500:1")) {
+            TestCluster.Run run = run("--topic t --record-size " + unclear).exits(Cli.USAGE);
+            assertTrue(run.err().contains("could be one size or several"), run.err());
         }
+        assertEquals(Set.of(100, 500), sizes("100:1,500:1").keySet());
+        assertEquals(Set.of(1024, 500), sizes("1KiB,500").keySet());
     }
 
     @Test

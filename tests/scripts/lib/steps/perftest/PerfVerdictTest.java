@@ -18,8 +18,13 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.metrics.KafkaMetric;
+import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
@@ -118,7 +123,7 @@ public class PerfVerdictTest {
         for (int failed : List.of(0, 2, 10))
             for (String slo : List.of("p99=600s", "p95=600s", "max=600s", "failed=2")) {
                 boolean missed = failed == 10 || failed == 2 && !slo.startsWith("p95") && !slo.startsWith("failed");
-                TestCluster.Run run = run(failing(failed), LOAD + "--slo " + slo);
+                TestCluster.Run run = run(failing(failed), LOAD + "--slo " + slo + ",failed=10");
                 assertEquals(missed ? 15 : 0, run.code(), failed + " failed, " + slo + ": " + run);
                 assertEquals(
                         missed,
@@ -129,6 +134,51 @@ public class PerfVerdictTest {
                                                 : failed + " sends failed.")),
                         run.err());
             }
+    }
+
+    @Test
+    void aFailedSendMissesTheDefaultObjectiveEvenDuringTheWarmUp() {
+        for (String options :
+                List.of("", "--slo p50=600s", "--warmup-records 10", "--warmup-records 10 --slo failed=1")) {
+            run(failing(2), LOAD + options).exits(Cli.MISSED);
+        }
+        run(failing(2), LOAD + "--slo failed=2").exits(Cli.OK);
+    }
+
+    @Test
+    void anInterruptLeavesRecordsUnreadInsteadOfMissing() throws Exception {
+        OnePartition producer = new OnePartition();
+        StringWriter events = new StringWriter();
+        PrintWriter closed = new PrintWriter(events) {
+            @Override
+            public boolean checkError() {
+                return producer.acknowledged.size() > 10;
+            }
+        };
+        String load =
+                "--topic t --duration 10m --throughput 100 --record-size 10 --reporting-interval 100 --e2e --json";
+
+        TestLoads.run(TestLoads.stubbed(producer, consumer()), closed, TestCluster.quiet(), load.split(" "));
+
+        assertTrue(events.toString().matches("(?s).*\"missing\":0,\"unread\":[1-9].*"), events.toString());
+    }
+
+    @Test
+    void theBufferIsNamedOnlyIfRecordsWaitedThere() {
+        for (double queuedMs : List.of(96.0, 9000.0)) {
+            OnePartition producer = new OnePartition();
+            Map.of("record-queue-time-avg", queuedMs, "request-latency-avg", 4000.0)
+                    .forEach((name, ms) -> {
+                        MetricName id = new MetricName(name, "producer-metrics", "", Map.of());
+                        Measurable value = (config, now) -> ms;
+                        producer.setMockMetrics(
+                                id, new KafkaMetric(new Object(), id, value, new MetricConfig(), Time.SYSTEM));
+                    });
+
+            TestCluster.Run run = run(producer, LOAD + "--throughput -1").exits(Cli.OK);
+
+            assertEquals(queuedMs > 4000, run.err().contains("producer's buffer"), run.err());
+        }
     }
 
     @Test

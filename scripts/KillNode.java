@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 091ffc14
+// The formatter notices an edit by this checksum: 86441d3d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -2680,8 +2680,11 @@ public class KillNode implements Callable<Integer> {
                     node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
             String at = done.at().toString();
             Boolean confirmed = isExternal ? done.isConfirmed() : null;
+            Boolean wasController = plan.activeController() < 0 ? null : plan.activeController() == node.id();
             output.emit(
-                    "fault", new FaultEvent(node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed));
+                    "fault",
+                    new FaultEvent(
+                            node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed, wasController));
             if (mode == FaultRequest.Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
                 output.say(
                         "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
@@ -2737,7 +2740,14 @@ public class KillNode implements Callable<Integer> {
             return Invocation.command("start-node", arguments);
         }
 
-        record FaultEvent(int node, String name, String mode, String runtime, String at, Boolean confirmed) {}
+        record FaultEvent(
+                int node,
+                String name,
+                String mode,
+                String runtime,
+                String at,
+                Boolean confirmed,
+                Boolean wasController) {}
 
         record RestoredEvent(int node, String name, String runtime, String at) {}
     }

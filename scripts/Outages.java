@@ -10,25 +10,32 @@
 package scripts;
 
 import java.io.File;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.analysis.outage.OutageGate;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageSummary;
 import scripts.lib.analysis.outage.OutageTable;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.options.checks.JUnitOption;
 
 /**
  * Takes outages apart. Reads event streams (of a lab, or of kill-node, watch-leaders and resilient-producer with
@@ -48,7 +55,7 @@ import scripts.lib.core.events.EventReader;
 @Command(
         modelTransformer = WithoutConnection.class,
         name = "outages",
-        header = {"./jbang outages runs/20261123-142300", "./jbang outages events.jsonl --all-partitions"},
+        header = {"./jbang outages runs/20261123-142300", "./jbang outages events.jsonl --slo stall=5s,in-sync=30s"},
         description = "Shows how long each fault stalled the producer and the consumers, and splits each stall into"
                 + " phases such as the controller election. It reads the event files that the lab command saves, or"
                 + " that other commands write when you pass --events.")
@@ -77,6 +84,19 @@ public class Outages implements Callable<Integer> {
                     + " terminal.")
     boolean detailed;
 
+    @Option(
+            names = "--slo",
+            split = ",",
+            paramLabel = "OBJECTIVE",
+            converter = OutageObjective.Parser.class,
+            description = "Exit with code 15 if any fault misses one of these comma-separated SLOs, such as"
+                    + " stall=5s,in-sync=30s, and with 14 if the events can't tell. You can limit stall, controller,"
+                    + " leaders, first-writable, all-writable and in-sync.")
+    List<OutageObjective> objectives = List.of();
+
+    @Mixin
+    JUnitOption junit = new JUnitOption();
+
     @Mixin
     Cli.Common common = new Cli.Common();
 
@@ -87,11 +107,13 @@ public class Outages implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Outages script = new Outages();
-        return script.common.run(script, out, err, args);
+        return script.junit.exitCode(script.common.run(script, out, err, args));
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws Exception {
+        Cli.require(junit.file().isEmpty() || !objectives.isEmpty(), "--junit needs --slo, such as --slo stall=5s.");
+        junit.requireUsable();
         if (files.isEmpty() && Terminal.isTyped()) {
             throw new Cli.Exit(
                     2, "No input was specified. Pass a run directory or event files, or pipe events to stdin.");
@@ -101,12 +123,67 @@ public class Outages implements Callable<Integer> {
         for (String file : files.isEmpty() ? List.of("-") : inputs()) {
             stream.read(file).forEach(damage -> damaged.add(describe(damage, file)));
         }
-        show(OutageAnalysis.of(stream));
-        if (damaged.isEmpty()) return 0;
-        String named = String.join("; ", damaged.subList(0, Math.min(NAMED, damaged.size())));
-        String more = damaged.size() > NAMED ? "; and others" : "";
-        common.say("Skipped %d damaged %s: %s%s.", damaged.size(), damaged.size() == 1 ? "line" : "lines", named, more);
-        return Cli.INCOMPLETE;
+        Cli.require(
+                stream.countLabRuns() <= 1,
+                "The events come from " + stream.countLabRuns()
+                        + " runs of the lab. Pass one run at a time, or compare them with './jbang report'.");
+        OutageFindings findings = OutageAnalysis.of(stream);
+        show(findings);
+
+        if (!damaged.isEmpty()) {
+            String named = String.join("; ", damaged.subList(0, Math.min(NAMED, damaged.size())));
+            String more = damaged.size() > NAMED ? "; and others" : "";
+            common.say(
+                    "Skipped %d damaged %s: %s%s.",
+                    damaged.size(), damaged.size() == 1 ? "line" : "lines", named, more);
+        }
+        if (objectives.isEmpty()) {
+            return damaged.isEmpty() ? Cli.OK : Cli.INCOMPLETE;
+        }
+        return gate(findings, damaged.size());
+    }
+
+    /** Reports every objective that isn't met, and ends with a line for the whole run. */
+    private int gate(OutageFindings findings, int damagedLines) throws IOException {
+        List<OutageGate.Finding> results = OutageGate.judge(findings, objectives, damagedLines);
+        for (OutageGate.Finding finding : results) {
+            var testCase = new JUnitReport.TestCase(
+                    "outages." + finding.subject(), finding.objective().text());
+            if (finding.result() == Result.INCOMPLETE) {
+                junit.addError(testCase, finding.text());
+            } else {
+                junit.addResult(testCase, finding.result() == Result.FAIL ? finding.text() : null);
+            }
+            if (finding.result() != Result.PASS) {
+                report(finding.result(), finding.text(), "");
+            }
+        }
+        junit.write("outages");
+
+        Result result = OutageGate.resultOf(results);
+        String names = results.stream()
+                .filter(finding -> finding.result() == result)
+                .map(finding -> finding.objective().text())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        if (result == Result.PASS) {
+            report(result, "Every fault met the SLOs " + names + ".", "PASS: ");
+            return Cli.OK;
+        }
+        if (!common.json) {
+            common.out.println(
+                    result == Result.FAIL
+                            ? "FAIL: the run missed " + names + "."
+                            : "INCOMPLETE: the events can't prove " + names + ".");
+        }
+        return result == Result.FAIL ? Cli.MISSED : Cli.INCOMPLETE;
+    }
+
+    private void report(Result result, String text, String prefix) {
+        common.emit("objective", "met", result == Result.INCOMPLETE ? null : result == Result.PASS, "text", text);
+        if (!common.json) {
+            common.out.println(prefix + Cli.printable(text));
+        }
     }
 
     /** Returns the files to read: of a run's folder its events, of another all that may have some. */

@@ -2,15 +2,13 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f2a7f598
+// The formatter notices an edit by this checksum: 4dc846d8
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-// Apache's tool has a heap of 512 MB even on a machine with 1 GB.
-//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
@@ -45,6 +43,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.function.Consumer;
@@ -268,6 +267,7 @@ public class PerfTest implements Callable<Integer> {
         private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
         private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
         private Optional<RangeLedger> ledger = Optional.empty();
+        private Stalls[] stalls;
         private Duration maxDeliveryTime;
         private Saturation saturation;
 
@@ -400,11 +400,15 @@ public class PerfTest implements Callable<Integer> {
                 @Override
                 public void onCompletion(RecordMetadata metadata, Exception error) {
                     long nowNanos = System.nanoTime();
+                    Stalls ofTopic = stalls[stalls.length == 1 ? 0 : (int) (index % stalls.length)];
+                    int partition = metadata == null ? -1 : metadata.partition();
                     if (error != null) {
+                        ofTopic.unanswered(partition, sentNanos);
                         recordFailure(this, tallies.of(index), error, nowNanos);
                         return;
                     }
 
+                    ofTopic.acknowledged(partition, sentNanos, nowNanos);
                     tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                     if (isReadBack) {
                         acknowledged.set((int) index);
@@ -600,7 +604,7 @@ public class PerfTest implements Callable<Integer> {
                         count,
                         pace.duration().toNanos());
                 meter.begin(startNanos);
-                listener.onStart();
+                listener.onStart(Long.toHexString(runId));
                 if (recording.hdrLog().isPresent()) {
                     log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
                 }
@@ -636,6 +640,10 @@ public class PerfTest implements Callable<Integer> {
                     producer.initTransactions();
                 }
             }
+            stalls = workload.topics().stream()
+                    .map(name -> new Stalls(
+                            name, senders.get(0).producer.partitionsFor(name).size()))
+                    .toArray(Stalls[]::new);
             if (workload.isReadBack()) {
                 reader = Optional.of(new Reader());
                 reader.orElseThrow().seekToEnd();
@@ -683,11 +691,22 @@ public class PerfTest implements Callable<Integer> {
                     saturation.add(connector.sampleCpu());
                 }
 
+                reportStalls();
                 ledger.ifPresent(RangeLedger::collect);
                 if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                     listener.onInterval(meter.endInterval());
                     // A failure doesn't matter yet, because the disk may have room again at the end.
                     ledger.ifPresent(file -> ResultFiles.tryWriting(file::checkpoint));
+                }
+            }
+        }
+
+        private void reportStalls() {
+            for (Stalls ofTopic : stalls) {
+                for (Stalls.Stall stall = ofTopic.found.poll(); stall != null; stall = ofTopic.found.poll()) {
+                    Instant from = Instant.now().minusNanos(System.nanoTime() - stall.fromNanos());
+                    Duration length = Duration.ofNanos(stall.toNanos() - stall.fromNanos());
+                    listener.onStall(stall.topic(), stall.partition(), from, length, stall.hasEnded());
                 }
             }
         }
@@ -728,6 +747,9 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private LoadResult finish(long startMs, LoadResult.GcPauses pauses) {
+            Stream.of(stalls).forEach(ofTopic -> ofTopic.finish(endNanos));
+            reportStalls();
+
             LoadSummary.Interval remainder = meter.endInterval();
             if (remainder.summary().latencies().hasValues()) {
                 listener.onRemainder(remainder);
@@ -857,7 +879,12 @@ public class PerfTest implements Callable<Integer> {
 
         default void onWaiting(Instant start) {}
 
-        default void onStart() {}
+        default void onStart(String runId) {}
+
+        /**
+         * Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic.
+         */
+        default void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {}
 
         default void onProgress(Progress progress) {}
 
@@ -1098,6 +1125,70 @@ public class PerfTest implements Callable<Integer> {
                 return true;
             }
             return false;
+        }
+    }
+
+    /** Notices that records wait for a topic or for one of its partitions. See docs/reference/outages.md. */
+    static final class Stalls {
+        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(200);
+        private static final int WHOLE_TOPIC = -1;
+        private static final long NEVER = Long.MAX_VALUE;
+
+        /** The times are those of System.nanoTime(). */
+        record Stall(String topic, int partition, long fromNanos, long toNanos, boolean hasEnded) {}
+
+        final Queue<Stall> found = new ConcurrentLinkedQueue<>();
+
+        private final String topic;
+
+        // Index 0 stands for the whole topic, and index N + 1 for partition N.
+        private final AtomicLongArray lastAckNanos;
+        private final AtomicLongArray unansweredNanos;
+
+        Stalls(String topic, int partitions) {
+            this.topic = topic;
+            lastAckNanos = new AtomicLongArray(partitions + 1);
+            unansweredNanos = new AtomicLongArray(partitions + 1);
+            for (int i = 0; i <= partitions; i++) {
+                lastAckNanos.set(i, Long.MIN_VALUE);
+                unansweredNanos.set(i, NEVER);
+            }
+        }
+
+        void acknowledged(int partition, long sentNanos, long nowNanos) {
+            endWait(WHOLE_TOPIC, sentNanos, nowNanos, true);
+            if (partition + 1 < lastAckNanos.length()) {
+                endWait(partition, sentNanos, nowNanos, true);
+            }
+        }
+
+        /** A record that has failed keeps its partition waiting until another record is acknowledged. */
+        void unanswered(int partition, long sentNanos) {
+            unansweredNanos.accumulateAndGet(0, sentNanos, Math::min);
+            if (partition + 1 < lastAckNanos.length()) {
+                unansweredNanos.accumulateAndGet(partition + 1, sentNanos, Math::min);
+            }
+        }
+
+        /** Adds the stalls that still last at the end of the run. */
+        void finish(long nowNanos) {
+            for (int partition = WHOLE_TOPIC; partition + 1 < lastAckNanos.length(); partition++) {
+                endWait(partition, nowNanos, nowNanos, false);
+            }
+        }
+
+        /** This runs twice for each record, so it avoids locks and atomic updates. */
+        private void endWait(int partition, long sentNanos, long nowNanos, boolean hasEnded) {
+            int slot = partition + 1;
+            long unanswered = unansweredNanos.get(slot);
+            long fromNanos = Math.max(lastAckNanos.get(slot), Math.min(sentNanos, unanswered));
+            lastAckNanos.lazySet(slot, nowNanos);
+            if (unanswered != NEVER) {
+                unansweredNanos.set(slot, NEVER);
+            }
+            if (nowNanos - fromNanos >= MIN_STALL_NANOS) {
+                found.add(new Stall(topic, partition, fromNanos, nowNanos, hasEnded));
+            }
         }
     }
 
@@ -1698,7 +1789,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    // ---- From the options to the settings. The hidden options keep older command lines working. ----
+    // ---- From the options to the settings. ----
 
     LoadSettings settings(Consumer<String> warnings) {
         Usage.requirePositive("--num-records", numRecords);
@@ -2160,12 +2251,22 @@ public class PerfTest implements Callable<Integer> {
     public abstract static class LoadEvents extends LoadWarnings {
         final boolean hasWarmup;
 
+        /** Tells concurrent load tests apart. */
+        String runId;
+
+        boolean recordsStalls;
+
         protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
             super(clients, commandConfig, messages);
             hasWarmup = pace.warmup() > 0;
         }
 
         protected abstract void emit(String type, Map<String, Object> fields);
+
+        @Override
+        public void onStart(String runId) {
+            this.runId = runId;
+        }
 
         @Override
         public void onNewError(Exception error, Duration waited) {
@@ -2189,6 +2290,8 @@ public class PerfTest implements Callable<Integer> {
             if (hasWarmup) {
                 fields.put("steady", interval.isSteady());
             }
+            fields.putAll(Output.ordered(
+                    "run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
             emit("perf-window", fields);
         }
 
@@ -2202,6 +2305,7 @@ public class PerfTest implements Callable<Integer> {
                     result.pauses().ms(),
                     "clientSaturated",
                     result.wasSaturated()));
+            whole.put("run", runId);
             emit("perf-summary", whole);
 
             if (hasWarmup) {
@@ -2237,6 +2341,10 @@ public class PerfTest implements Callable<Integer> {
             terminal = Terminal.on(output.err);
             columns = Terminal.columns(output.out);
             topics = settings.workload().topics();
+
+            // Without acknowledgements, a client can't tell that a broker has stopped.
+            recordsStalls =
+                    !clients.properties().getProperty("acks", "").strip().equals("0");
             output.out = terminal.above(output.out);
             output.err = terminal.above(output.err);
         }
@@ -2252,11 +2360,20 @@ public class PerfTest implements Callable<Integer> {
         }
 
         @Override
-        public void onStart() {
+        public void onStart(String runId) {
+            super.onStart(runId);
             if (hasWarmup) {
                 print("Warmup first " + measurement.warmupRecords
                         + " records. Steady state results will print after the complete test summary.");
             }
+        }
+
+        @Override
+        public void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {
+            var fields = Output.ordered("topic", topic, "partition", partition, "from", from.toString());
+            fields.putAll(Output.ordered(
+                    "ms", length.toMillis(), "ended", hasEnded, "run", topics.size() == 1 ? runId : null));
+            emit("stall", fields);
         }
 
         @Override
@@ -2300,6 +2417,7 @@ public class PerfTest implements Callable<Integer> {
             List<String> missed = missedObjectives(run);
             fileErrors.forEach(messages);
             missed.forEach(messages);
+            missed.forEach(text -> emit("objective", Output.ordered("met", false, "text", text)));
 
             // A reader that closes the pipe, as head does, only shortens the run. The result still decides the code.
             if (run.interrupted() && !output.out.checkError()) {

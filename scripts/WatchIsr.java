@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 466c5576
+// The formatter notices an edit by this checksum: 727a5606
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -166,6 +166,11 @@ public class WatchIsr implements Callable<Integer> {
         } catch (InterruptedException | InterruptException e) {
             report.sayInterrupted();
             return INTERRUPTED;
+        } catch (Exit e) {
+            if (e.code == MISSED) {
+                output.emit("objective", Output.ordered("met", false, "text", e.getMessage()));
+            }
+            throw e;
         }
 
         if (until != null && !until.test(last)) {
@@ -5840,6 +5845,15 @@ public class WatchIsr implements Callable<Integer> {
             } catch (IOException | UnsupportedOperationException e) {
                 return OptionalInt.empty();
             }
+        }
+
+        /** Returns the fields of an event or a JSON line, in the given order. */
+        public static Map<String, Object> ordered(Object... namesAndValues) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < namesAndValues.length; i += 2) {
+                fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+            }
+            return fields;
         }
     }
 

@@ -8,8 +8,8 @@
 //SOURCES CheckDelivery.sources.java
 //SOURCES Health.sources.java
 //SOURCES PowerOff.sources.java
-//SOURCES Cluster.sources.java
 //SOURCES Outages.sources.java
+//SOURCES Cluster.sources.java
 //SOURCES FindMaxRate.sources.java
 //SOURCES CheckTopic.sources.java
 //SOURCES WatchLeaders.sources.java

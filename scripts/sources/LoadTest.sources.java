@@ -55,5 +55,6 @@
 //SOURCES ../lib/steps/perftest/Saturation.java
 //SOURCES ../lib/steps/perftest/Silence.java
 //SOURCES ../lib/steps/perftest/Sizes.java
+//SOURCES ../lib/steps/perftest/Stalls.java
 //SOURCES ../lib/steps/perftest/Tally.java
 //SOURCES ../lib/steps/perftest/Usage.java

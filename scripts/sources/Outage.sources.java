@@ -4,10 +4,14 @@
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //SOURCES ../lib/analysis/outage/Gap.java
 //SOURCES ../lib/analysis/outage/GroupOutage.java
+//SOURCES ../lib/analysis/outage/LoadInterval.java
+//SOURCES ../lib/analysis/outage/LoadWitness.java
+//SOURCES ../lib/analysis/outage/Looks.java
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageStream.java
 //SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
+//SOURCES ../lib/analysis/outage/TimeIndex.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/LineLimitStream.java

@@ -8,6 +8,7 @@
 //SOURCES ../lib/analysis/outage/OutageFindings.java
 //SOURCES ../lib/analysis/outage/OutageMoments.java
 //SOURCES ../lib/analysis/outage/OutageWaits.java
+//SOURCES ../lib/analysis/outage/Proof.java
 //SOURCES ../lib/analysis/outage/WriteRecovery.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/core/util/Spread.java

@@ -62,12 +62,14 @@
 //SOURCES ../lib/analysis/report/LatencyFile.java
 //SOURCES ../lib/analysis/report/LatestResults.java
 //SOURCES ../lib/analysis/report/LinkTimelines.java
+//SOURCES ../lib/analysis/report/LoadChart.java
 //SOURCES ../lib/analysis/report/LoadTestResults.java
 //SOURCES ../lib/analysis/report/LoadWindows.java
 //SOURCES ../lib/analysis/report/LongestGaps.java
 //SOURCES ../lib/analysis/report/OwnPage.java
 //SOURCES ../lib/analysis/report/PageData.java
 //SOURCES ../lib/analysis/report/PartitionTimelines.java
+//SOURCES ../lib/analysis/report/PipelineResults.java
 //SOURCES ../lib/analysis/report/Producers.java
 //SOURCES ../lib/analysis/report/ReportHeader.java
 //SOURCES ../lib/analysis/report/ReportPage.java

@@ -16,16 +16,19 @@ import scripts.lib.core.events.EventFields;
  */
 public record Gap(TopicPartition of, Instant from, Instant to, boolean ended, Phases phases, Double measuredMs) {
     /** A shorter wait is normal latency, not a stall. */
-    static final long MIN_NOTICEABLE_MICROS = 200_000;
+    public static final long MIN_NOTICEABLE_MICROS = 200_000;
 
     static final TopicPartition ALL = new TopicPartition("", -1);
 
+    /** A stall that was estimated from a load test's intervals may have been of any partitions. */
+    static final TopicPartition UNKNOWN = new TopicPartition("", -2);
+
     boolean isOfAll() {
-        return of.partition() < 0;
+        return of.partition() == ALL.partition();
     }
 
     public String name() {
-        return isOfAll() ? "all" : of.toString();
+        return isOfAll() ? "all" : of.equals(UNKNOWN) ? "unknown" : of.toString();
     }
 
     public double ms() {

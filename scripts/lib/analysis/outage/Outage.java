@@ -140,7 +140,11 @@ public record Outage(
     }
 
     public boolean hasRemark(String key) {
-        return remarks.stream().anyMatch(remark -> remark.key.equals(key));
+        return remark(key).isPresent();
+    }
+
+    Optional<Note> remark(String key) {
+        return remarks.stream().filter(remark -> remark.key.equals(key)).findFirst();
     }
 
     /** Returns the longest gap of a partition, or null. */
@@ -285,6 +289,11 @@ public record Outage(
     public record Note(String key, Object... args) {
         /** The majority of the voters was not back when the stream ended. */
         public static final String NO_QUORUM = "note.no-quorum";
+
+        // These mark a moment as an upper bound. Their first argument is the lower bound, in seconds after the fault.
+        static final String ELECTED_BY = "note.elected-by";
+        static final String LED_BY = "note.led-by";
+        static final String IN_SYNC_BY = "note.in-sync-by";
 
         String in(Messages words) {
             boolean isOnLinks = args.length > 0 && args[0] instanceof LinkFault;

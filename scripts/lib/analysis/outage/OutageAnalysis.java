@@ -1,13 +1,16 @@
 package scripts.lib.analysis.outage;
 
 import java.io.File;
+import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.InjectedFault;
@@ -28,13 +31,18 @@ public final class OutageAnalysis {
     private final List<GroupAnalysis> groups;
     private final List<List<InjectedFault>> faults;
     private final long lastSign;
+    private final Looks looks;
 
     private OutageAnalysis(OutageStream stream) {
         moments = new OutageMoments(stream);
         causes = new OutageCauses(moments);
         waits = new OutageWaits(stream);
         faults = stream.timeline.faultsByStep(stream.nodes());
-        lastSign = stream.end();
+        long lastLoadSign = stream.loads.end().orElse(Long.MIN_VALUE);
+        lastSign = stream.end() == NEVER && stream.loads.end().isPresent()
+                ? lastLoadSign
+                : Math.max(stream.end(), lastLoadSign);
+        looks = stream.looks;
         groups = stream.groups.keySet().stream()
                 .map(group -> new GroupAnalysis(group, stream, moments, causes))
                 .toList();
@@ -54,18 +62,44 @@ public final class OutageAnalysis {
 
     private OutageFindings findings() {
         List<Outage> outages = new ArrayList<>();
+        List<Proof> proofs = new ArrayList<>();
         for (List<InjectedFault> together : faults) {
             Recovery writes = WriteRecovery.of(together, waits.byPartition, causes);
-            outages.add(Outage.of(together.stream()
+            List<Outage> each = together.stream()
                     .map(fault -> new Case(fault, together).outage(outages, writes))
-                    .toList()));
+                    .toList();
+            outages.add(Outage.of(each));
+            proofs.add(prove(together, each));
         }
         List<OutageFindings.Stall> stalls = groups.stream()
                 .flatMap(GroupAnalysis::unexplained)
                 .sorted(Comparator.comparing(
                         (OutageFindings.Stall stall) -> -stall.gap().ms()))
                 .toList();
-        return new OutageFindings(outages, waits.availability(), unattributed(), stalls);
+        return new OutageFindings(outages, waits.availability(), unattributed(), stalls, proofs);
+    }
+
+    private Proof prove(List<InjectedFault> step, List<Outage> each) {
+        long longestMicros = 0;
+        long until = 0;
+        for (InjectedFault fault : step) {
+            for (var partition : waits.byPartition.entrySet()) {
+                Stream<SendTimes.Wait> connected = causes.connected(fault, partition.getKey(), partition.getValue());
+                longestMicros = Math.max(
+                        longestMicros,
+                        connected.mapToLong(SendTimes.Wait::length).max().orElse(0));
+            }
+            until = Math.max(
+                    until, Math.max(fault.at() + SHORT, Objects.requireNonNullElse(moments.restored(fault), 0L)));
+        }
+
+        boolean keptController = each.stream().allMatch(outage -> outage.hasRemark("note.no-election"))
+                && !moments.lacksQuorumAt(step.get(step.size() - 1).at());
+        return new Proof(
+                longestMicros / 1e3,
+                waits.wasAlwaysWriting(step.get(0).at(), until),
+                keptController,
+                step.stream().flatMap(fault -> fault.followers().stream()).allMatch(moments::isDedicatedController));
     }
 
     /** Returns the waits that no fault explains, the longest first. */
@@ -133,11 +167,13 @@ public final class OutageAnalysis {
             Integer moved = moments.countLed(fault);
             Long inSync = moments.inSync(fault);
             addNotes(during, gaps, felt, inSync);
+            Outage.Moments recovery = recovery(writes, inSync);
+            noteBounds(recovery);
             boolean hasReplicas = !moments.isWithoutReplicas(fault);
             return new Outage(
                     before.size() + 1,
                     new Outage.Fault(List.of(fault), during, moved, hasReplicas),
-                    recovery(writes, inSync),
+                    recovery,
                     gapOfAll(),
                     gaps,
                     groups.stream()
@@ -171,7 +207,7 @@ public final class OutageAnalysis {
         }
 
         private boolean lasted(Gap gap) {
-            return isNoticeable(gap) && Event.micros(gap.to()) > fault.at();
+            return Event.micros(gap.to()) > fault.at() && isNoticeable(gap);
         }
 
         // ---- Its phases ----
@@ -215,10 +251,15 @@ public final class OutageAnalysis {
         }
 
         private void noteProducer(List<Gap> gaps, List<Gap> felt) {
-            if (waits.byPartition.isEmpty()) {
+            Optional<Double> precisionMs = waits.precisionOfEstimateMs(fault);
+            if (precisionMs.isPresent()) {
+                note("note.estimated", precisionMs.get() / 1e3);
+            } else if (!waits.hasWriter()) {
                 note("note.no-producer");
             } else if (lastSign <= fault.at()) {
                 note("note.no-sign");
+            } else if (!waits.wasWriting(fault.at())) {
+                note("note.no-writer");
             } else if (felt.isEmpty() && lastSign - fault.at() < SHORT) {
                 note("note.too-short", (lastSign - fault.at()) / 1e6);
             } else if (felt.isEmpty()) {
@@ -243,6 +284,21 @@ public final class OutageAnalysis {
             if (inSync == null && moments.isrsWereWatched() && !moments.isWithoutReplicas(fault)) {
                 boolean restored = moments.restored(fault) != null;
                 note(restored ? "note.not-in-sync" : "note.not-restored", fault.subject());
+            }
+        }
+
+        private void noteBounds(Outage.Moments recovery) {
+            noteBound(
+                    Outage.Note.ELECTED_BY, elected() == null ? null : elected().at());
+            noteBound(Outage.Note.LED_BY, recovery.led());
+            noteBound(Outage.Note.IN_SYNC_BY, recovery.inSync());
+        }
+
+        private void noteBound(String key, Instant seen) {
+            if (seen != null) {
+                long seenAt = Event.micros(seen);
+                looks.blindSince(fault.at(), seenAt)
+                        .ifPresent(since -> note(key, (since - fault.at()) / 1e6, (seenAt - fault.at()) / 1e6));
             }
         }
 

@@ -12,9 +12,14 @@ import scripts.lib.core.events.EventFields;
  * @param availability null when no producer is in the stream
  * @param unattributed the gaps that no fault explains, the longest first
  * @param stalls those of consumers that no fault explains, the longest first
+ * @param proofs one for each outage, in the same order
  */
 public record OutageFindings(
-        List<Outage> outages, Availability availability, List<Gap> unattributed, List<Stall> stalls) {
+        List<Outage> outages,
+        Availability availability,
+        List<Gap> unattributed,
+        List<Stall> stalls,
+        List<Proof> proofs) {
     /** How many gaps without a fault are an event each. */
     private static final int MOST_WAITS = 100;
 

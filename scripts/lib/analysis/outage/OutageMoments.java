@@ -9,13 +9,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.faults.timeline.FaultTimeline;
@@ -39,6 +42,10 @@ final class OutageMoments {
     private final Map<InjectedFault, Long> brokenAgainAt = new HashMap<>();
     private final List<OutageStream.Leader> leaderChanges;
     private final List<Step> steps;
+    private final Map<TopicPartition, NavigableMap<Long, Leadership>> leaderships = new HashMap<>();
+    private final Map<InjectedFault, Optional<Long>> votingAgainAt = new HashMap<>();
+    private final Set<Integer> replicaHosts = new HashSet<>();
+    private final List<OutageStream.Controller> activeControllers;
     /** The voters that are no brokers; empty where brokers vote, or nobody named them. */
     private final Set<Integer> dedicatedControllers = new HashSet<>();
     /** How many voters have to fail until the others are no majority. */
@@ -56,6 +63,9 @@ final class OutageMoments {
                 .flatMap(List::stream)
                 .sorted(Comparator.comparingLong(OutageStream.Leader::at))
                 .toList();
+        leaderChanges.forEach(change -> replicaHosts.addAll(change.replicas()));
+        activeControllers =
+                controllers.stream().filter(seen -> seen.node() >= 0).toList();
         steps = stepsInOrder();
         isrs.forEach(seen -> dedicatedControllers.addAll(seen.controllers()));
         int voters = dedicatedControllers.isEmpty() ? stream.voters() : dedicatedControllers.size();
@@ -68,13 +78,11 @@ final class OutageMoments {
     }
 
     private boolean isWithoutReplicas(int node) {
-        boolean hasNoneOfThese =
-                leaderChanges.stream().noneMatch(seen -> seen.replicas().contains(node));
-        return isDedicatedController(node) || leadersWereWatched() && hasNoneOfThese;
+        return isDedicatedController(node) || (leadersWereWatched() && !replicaHosts.contains(node));
     }
 
     /** Returns whether a node is known to be a dedicated controller, for which no client ever waits. */
-    private boolean isDedicatedController(int node) {
+    boolean isDedicatedController(int node) {
         return dedicatedControllers.contains(node);
     }
 
@@ -101,11 +109,8 @@ final class OutageMoments {
 
     /** Returns the moment before the next fault; NEVER if there is none. */
     long beforeNext(long at) {
-        return faults.stream()
-                .mapToLong(fault -> fault.at() - 1)
-                .filter(before -> before >= at)
-                .min()
-                .orElse(NEVER);
+        List<InjectedFault> later = TimeIndex.after(faults, at, InjectedFault::at);
+        return later.isEmpty() ? NEVER : later.get(0).at() - 1;
     }
 
     /**
@@ -140,10 +145,13 @@ final class OutageMoments {
     private Long votesAgain(InjectedFault fault) {
         Long restored = restored(fault);
         if (restored == null || !fault.endsProcess()) return restored;
-        return votersBack.stream()
-                .filter(back -> back.node() == fault.node() && back.at() > restored && back.at() < brokenAgain(fault))
-                .map(NodeTime::at)
-                .findFirst()
+        return votingAgainAt
+                .computeIfAbsent(
+                        fault,
+                        key -> TimeIndex.after(votersBack, restored, NodeTime::at).stream()
+                                .filter(back -> back.node() == fault.node() && back.at() < brokenAgain(fault))
+                                .map(NodeTime::at)
+                                .findFirst())
                 .orElse(restored);
     }
 
@@ -264,23 +272,23 @@ final class OutageMoments {
         return broken.stream().filter(this::isVoter).count() >= votersToLose;
     }
 
+    boolean lacksQuorumAt(long at) {
+        return costsQuorum(brokenAt(at, this::restored));
+    }
+
     private boolean isVoter(int node) {
         return dedicatedControllers.isEmpty() || isDedicatedController(node);
     }
 
     /** Returns the active controller that was seen last; -1 if none was. */
     private int controllerAt(long at) {
-        return controllers.stream()
-                .filter(seen -> seen.at() <= at && seen.node() >= 0)
-                .reduce((earlier, later) -> later)
+        return TimeIndex.lastUntil(activeControllers, at, OutageStream.Controller::at)
                 .map(OutageStream.Controller::node)
                 .orElse(-1);
     }
 
     private boolean livingControllerAt(long at, Set<Integer> broken) {
-        return controllers.stream()
-                .filter(seen -> seen.at() <= at)
-                .reduce((earlier, later) -> later)
+        return TimeIndex.lastUntil(controllers, at, OutageStream.Controller::at)
                 .filter(last -> last.node() >= 0 && !broken.contains(last.node()))
                 .isPresent();
     }
@@ -291,8 +299,7 @@ final class OutageMoments {
      */
     long beforeOthersElection(InjectedFault fault) {
         if (controllers.isEmpty()) return NEVER;
-        return faults.stream()
-                .filter(next -> next.at() > fault.at())
+        return TimeIndex.after(faults, fault.at(), InjectedFault::at).stream()
                 .mapToLong(next -> next.at() - 1)
                 .filter(before -> livingControllerAt(before, brokenAt(before, this::restored)))
                 .findFirst()
@@ -311,7 +318,7 @@ final class OutageMoments {
     }
 
     private static Optional<OutageStream.Leader> stateAt(List<OutageStream.Leader> states, long at) {
-        return states.stream().filter(state -> state.at() <= at).reduce((earlier, later) -> later);
+        return TimeIndex.lastUntil(states, at, OutageStream.Leader::at);
     }
 
     /** Returns since when all partitions are led; null if none was concerned, or not all were seen to be led again. */
@@ -335,9 +342,28 @@ final class OutageMoments {
      */
     Long led(InjectedFault fault, TopicPartition partition, long until) {
         if (leaders.isEmpty()) return ledByIsrs(fault, until);
-        Replay replay = new Replay(partition, until);
-        boolean mustWait = replay.sends != null && replay.mustNotBeAlone(until);
-        return mustWait ? (Long) NEVER : replay.ledAfter(fault);
+        Leadership known = leadershipAt(partition, until);
+        SendTimes written = sends.get(partition);
+        boolean mustWait =
+                written != null && known.aloneSince != NEVER && !written.isAcknowledged(known.aloneSince, until);
+        return mustWait ? (Long) NEVER : known.ledAfter(fault);
+    }
+
+    /** Since when a partition has had a live leader, and since when that leader has been alone in its ISR. */
+    private record Leadership(long ledSince, long aloneSince) {
+        /** No fault affects a partition before a watcher has seen it. */
+        static final Leadership UNSEEN = new Leadership(Long.MIN_VALUE, NEVER);
+
+        Long ledAfter(InjectedFault fault) {
+            return ledSince <= fault.at() ? null : (Long) ledSince;
+        }
+    }
+
+    private Leadership leadershipAt(TopicPartition partition, long at) {
+        var latest = leaderships
+                .computeIfAbsent(partition, key -> new Replay(key).history)
+                .floorEntry(at);
+        return latest == null ? Leadership.UNSEEN : latest.getValue();
     }
 
     /**
@@ -351,7 +377,9 @@ final class OutageMoments {
         if (!wait.ended()) {
             return led(fault, partition, Math.min(seen, until));
         }
-        return leaders.isEmpty() ? ledByIsrs(fault, seen) : new Replay(partition, seen).ledAfter(fault);
+        return leaders.isEmpty()
+                ? ledByIsrs(fault, seen)
+                : leadershipAt(partition, seen).ledAfter(fault);
     }
 
     /** A fault or a restoration, of which every partition's replay takes notice. */
@@ -373,8 +401,8 @@ final class OutageMoments {
     }
 
     private Long ledByIsrs(InjectedFault fault, long until) {
-        return isrs.stream()
-                .filter(seen -> seen.at() > fault.at() && seen.at() <= until)
+        return TimeIndex.after(isrs, fault.at(), OutageStream.Isr::at).stream()
+                .takeWhile(seen -> seen.at() <= until)
                 .filter(seen -> Collections.disjoint(seen.brokers(), fault.nodes()))
                 .filter(seen -> seen.online() == seen.partitions() && seen.underReplicated() > 0)
                 .map(OutageStream.Isr::at)
@@ -397,24 +425,30 @@ final class OutageMoments {
         private long ledSince = NEVER;
         private long aloneSince = NEVER;
 
-        Replay(TopicPartition partition, long until) {
+        private final NavigableMap<Long, Leadership> history = new TreeMap<>(Map.of(Long.MIN_VALUE, Leadership.UNSEEN));
+
+        Replay(TopicPartition partition) {
             sends = OutageMoments.this.sends.get(partition);
-            run(steps, leaders.getOrDefault(partition, List.of()), until);
+            run(steps, leaders.getOrDefault(partition, List.of()));
         }
 
-        /** Takes what happened until a moment; what happened at the same time is judged together. */
-        private void run(List<Step> steps, List<OutageStream.Leader> states, long until) {
+        /** Changes at the same time are judged together. */
+        private void run(List<Step> steps, List<OutageStream.Leader> states) {
             int step = 0;
             int state = 0;
             while (step < steps.size() || state < states.size()) {
                 long nextStep = step < steps.size() ? steps.get(step).at() : NEVER;
                 long nextState = state < states.size() ? states.get(state).at() : NEVER;
                 long at = Math.min(nextStep, nextState);
-                if (at > until) return;
                 for (; step < steps.size() && steps.get(step).at() == at; step++)
                     steps.get(step).change().accept(this);
                 for (; state < states.size() && states.get(state).at() == at; state++) changed(states.get(state));
                 judge(at);
+
+                Leadership now = new Leadership(ledSince, aloneSince);
+                if (this.state != null && !now.equals(history.lastEntry().getValue())) {
+                    history.put(at, now);
+                }
             }
         }
 
@@ -463,10 +497,6 @@ final class OutageMoments {
         private boolean mustNotBeAlone(long until) {
             return aloneSince != NEVER && (sends == null || !sends.isAcknowledged(aloneSince, until));
         }
-
-        Long ledAfter(InjectedFault fault) {
-            return state == null || ledSince <= fault.at() ? null : (Long) ledSince;
-        }
     }
 
     // ---- In sync ----
@@ -474,40 +504,56 @@ final class OutageMoments {
     /** Returns when its nodes were in every ISR again after they had left one; null if that was not seen. */
     Long inSync(InjectedFault fault) {
         if (isWithoutReplicas(fault)) return null;
-        long until = faults.stream()
-                .filter(next -> !Collections.disjoint(next.followers(), fault.followers()) && next.at() > fault.at())
+        long until = TimeIndex.after(faults, fault.at(), InjectedFault::at).stream()
+                .filter(next -> !Collections.disjoint(next.followers(), fault.followers()))
                 .mapToLong(InjectedFault::at)
-                .min()
+                .findFirst()
                 .orElse(NEVER);
         return leaders.isEmpty() ? inSyncByIsrs(fault, until) : inSyncByLeaders(fault, until);
     }
 
     private Long inSyncByIsrs(InjectedFault fault, long until) {
-        boolean left = false;
-        for (OutageStream.Isr seen : isrs) {
-            if (seen.at() <= fault.at() || seen.at() >= until) continue;
-            if (left && seen.underReplicated() == 0) return seen.at();
-            left |= seen.underReplicated() > 0;
+        int partitionsWhenLeft = 0;
+        for (OutageStream.Isr seen : TimeIndex.after(isrs, fault.at(), OutageStream.Isr::at)) {
+            if (seen.at() >= until) {
+                break;
+            }
+
+            // A watcher of other topics, or one that still misses the node, doesn't show its recovery.
+            boolean isBack = seen.brokers().isEmpty() || seen.brokers().containsAll(fault.followers());
+            if (seen.underReplicated() > 0) {
+                partitionsWhenLeft = seen.partitions();
+            } else if (partitionsWhenLeft > 0 && seen.partitions() >= partitionsWhenLeft && isBack) {
+                return seen.at();
+            }
         }
         return null;
     }
 
     private Long inSyncByLeaders(InjectedFault fault, long until) {
+        Predicate<OutageStream.Leader> isOut = state -> fault.followers().stream()
+                .anyMatch(
+                        node -> state.replicas().contains(node) && !state.isr().contains(node));
         Set<TopicPartition> out = new HashSet<>();
-        boolean left = false;
-        for (OutageStream.Leader change : leaderChanges) {
-            if (change.at() >= until) break;
-            boolean isOut = fault.followers().stream()
-                    .anyMatch(node ->
-                            change.replicas().contains(node) && !change.isr().contains(node));
-            if (isOut) {
+        leaders.values()
+                .forEach(states ->
+                        stateAt(states, fault.at()).filter(isOut).ifPresent(state -> out.add(state.partition())));
+
+        boolean hasLeft = !out.isEmpty();
+        for (OutageStream.Leader change : TimeIndex.after(leaderChanges, fault.at(), OutageStream.Leader::at)) {
+            if (change.at() >= until) {
+                break;
+            }
+
+            if (isOut.test(change)) {
                 out.add(change.partition());
             } else {
                 out.remove(change.partition());
             }
-            boolean isAfter = change.at() > fault.at();
-            if (isAfter && left && out.isEmpty()) return change.at();
-            left = isAfter && left || !out.isEmpty();
+            if (hasLeft && out.isEmpty()) {
+                return change.at();
+            }
+            hasLeft |= !out.isEmpty();
         }
         return null;
     }

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -81,7 +82,7 @@ public final class OutageStream {
     }
 
     final Map<TopicPartition, SendTimes> sends = new TreeMap<>(BY_NAME);
-    final SendTimes allSends = new SendTimes();
+    SendTimes allSends = new SendTimes();
     final FaultTimeline timeline = new FaultTimeline();
     /** When controllers answered again: one that was started takes seconds until it can vote. */
     private final Set<NodeTime> votersBack = new LinkedHashSet<>();
@@ -90,6 +91,17 @@ public final class OutageStream {
     private final Set<Leader> leaders = new LinkedHashSet<>();
     private final Set<Isr> isrs = new LinkedHashSet<>();
     final Set<Stall> stalls = new LinkedHashSet<>();
+
+    /** A load test reports its stalls, but no acknowledgements. */
+    final Set<Stall> loadStalls = new LinkedHashSet<>();
+
+    final LoadWitness loads = new LoadWitness();
+    final Looks looks = new Looks();
+
+    /** The faults that kill-node knew to hit the active controller. */
+    private final Set<NodeTime> controllersHit = new LinkedHashSet<>();
+
+    private final Set<String> labRuns = new HashSet<>();
     /** What each consumer group did, by its name. */
     final Map<String, Set<GroupEvent>> groups = new TreeMap<>();
 
@@ -115,6 +127,9 @@ public final class OutageStream {
             entry("leader", this::leader),
             entry("isr", this::isr),
             entry("stall", this::stall),
+            entry("node", this::node),
+            entry("perf-summary", summary -> loads.addEnd(summary.text("run", ""))),
+            entry("perf-window", window -> loads.add(LoadInterval.of(window))),
             entry("producer", this::producer),
             entry("send-error", this::unanswered),
             entry("ack", this::acknowledged),
@@ -147,6 +162,7 @@ public final class OutageStream {
     // ---- The types of events ----
 
     private void experiment(Event event) {
+        labRuns.add(event.text("run", ""));
         int dedicated = event.id("controllers");
         int known = dedicated > 0 ? dedicated : event.id("nodes");
         if (known > 0) voters = known;
@@ -156,17 +172,32 @@ public final class OutageStream {
         // The analysis depends on the mode, so an event without one counts as damaged here.
         event.id("node");
         event.text("mode");
+        if (Boolean.TRUE.equals(event.value("wasController"))) {
+            controllersHit.add(new NodeTime(event.id("node"), event.at()));
+            looks.add(Looks.KILL_NODE, "controller", Optional.empty(), event.at());
+        }
         timeline.accept(event);
     }
 
     private void controller(Event event) {
         Long epoch = event.has("epoch") ? (Long) event.whole("epoch") : null;
         controllers.add(new Controller(event.at(), event.id("controller"), epoch));
+        // A watcher may report the absence of a controller again when its reason changes.
+        Optional<Object> state =
+                Optional.<Object>of(event.id("controller") + "/" + epoch).filter(unused -> event.id("controller") >= 0);
+        looks.add(event.text("source", ""), "controller", state, event.at());
+    }
+
+    private void node(Event event) {
+        if (event.value("node") instanceof Integer node) {
+            looks.add(event.text("source", ""), node, Optional.ofNullable(event.value("state")), event.time());
+        }
     }
 
     private void leader(Event event) {
         leaders.add(new Leader(
                 event.time(), event.partition(), event.id("leader"), event.ids("isr"), event.ids("replicas")));
+        looks.add(event.text("source", ""), event.partition(), Optional.empty(), event.time());
     }
 
     private void isr(Event event) {
@@ -177,6 +208,7 @@ public final class OutageStream {
                 event.id("underReplicated"),
                 ids(event, "brokers"),
                 ids(event, "controllers")));
+        looks.add(event.text("source", ""), "isr", Optional.empty(), event.time());
     }
 
     private static Set<Integer> ids(Event event, String field) {
@@ -187,7 +219,13 @@ public final class OutageStream {
         long from = event.time("from");
         long to = from + Math.round(event.number("ms") * 1000);
         TopicPartition partition = event.partition();
-        stalls.add(new Stall(partition, from, to, !event.denies("ended")));
+        Stall stall = new Stall(partition, from, to, !event.denies("ended"));
+        if (event.text("source", "").equals("perf")) {
+            loadStalls.add(stall);
+            return;
+        }
+
+        stalls.add(stall);
         lastSigns.merge(partition.topic(), to, Math::max);
     }
 
@@ -253,8 +291,28 @@ public final class OutageStream {
         return sorted(votersBack, NodeTime::at);
     }
 
+    public int countLabRuns() {
+        return labRuns.size();
+    }
+
+    /** Drops the acknowledgements, if there are too many. The stalls that the producers have reported remain. */
+    public void forgetSends() {
+        sends.clear();
+        allSends = new SendTimes();
+    }
+
+    /** Includes the controllers that kill-node has hit, unless a watcher had seen them. */
     List<Controller> controllers() {
-        return sorted(controllers, Controller::at);
+        List<Controller> seen = sorted(controllers, Controller::at);
+        List<Controller> all = new ArrayList<>(seen);
+        for (NodeTime hit : controllersHit) {
+            if (TimeIndex.lastUntil(seen, hit.at(), Controller::at)
+                    .filter(last -> last.node == hit.node())
+                    .isEmpty()) {
+                all.add(new Controller(hit.at(), hit.node(), null));
+            }
+        }
+        return sorted(all, Controller::at);
     }
 
     List<Isr> isrs() {

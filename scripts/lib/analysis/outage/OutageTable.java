@@ -144,20 +144,26 @@ public final class OutageTable {
                 outage.fault().in(words),
                 TIME.format(outage.fault().applied()),
                 elected(outage),
-                after(outage, moments.led()),
+                seen(outage, moments.led(), Outage.Note.LED_BY),
                 after(outage, moments.firstAck()),
                 after(outage, moments.lastAck()),
-                after(outage, moments.inSync()),
+                seen(outage, moments.inSync(), Outage.Note.IN_SYNC_BY),
                 seconds(outage.worst() == null ? null : outage.worst().ms()));
     }
 
     private String elected(Outage outage) {
         Outage.Elected elected = outage.moments().elected();
         if (elected == null) return NONE;
-        String when = after(outage, elected.at());
+        String when = seen(outage, elected.at(), Outage.Note.ELECTED_BY);
         return elected.epoch() == null
                 ? words.text("outages.elected", elected.node(), when)
                 : words.text("outages.elected-epoch", elected.node(), elected.epoch(), when);
+    }
+
+    /** A watcher's first look gives only an upper bound. */
+    private String seen(Outage outage, Instant moment, String boundKey) {
+        String time = after(outage, moment);
+        return moment != null && outage.hasRemark(boundKey) ? words.text("outages.by", time) : time;
     }
 
     private String after(Outage outage, Instant moment) {

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.Spread;
 import scripts.lib.faults.timeline.InjectedFault;
@@ -33,6 +36,8 @@ final class OutageWaits {
 
     private static final int SILENT_INTERVALS = 3;
 
+    private static final int MAX_SAMPLES = 200;
+
     private final OutageStream stream;
     private final List<InjectedFault> faults;
     private final long begin;
@@ -41,19 +46,123 @@ final class OutageWaits {
     /** Until when the partitions were seen that still waited. */
     private final Map<TopicPartition, Long> lasting = new HashMap<>();
 
+    /** The same waits without those of load tests, whose acknowledgements are unknown. */
+    private final Map<TopicPartition, SendTimes.Waits> ofProducers;
+
+    private final SendTimes.Waits allOfProducers;
+    private final long shortestPause;
+    private final List<OutageStream.Stall> stallsByEnd;
+
+    /** The precision of each estimated stall in milliseconds, by its fault. */
+    private final Map<InjectedFault, Double> estimated = new HashMap<>();
+
     OutageWaits(OutageStream stream) {
         this.stream = stream;
         faults = stream.timeline.faults(stream.nodes());
         begin = stream.begin();
+        stallsByEnd = Stream.concat(stream.stalls.stream(), stream.loadStalls.stream())
+                .sorted(Comparator.comparingLong(OutageStream.Stall::to))
+                .toList();
         stream.sends.forEach(this::addWaits);
         addStallsOfOthers();
-        all = waitsOfAll();
+        allOfProducers = waitsOfAll();
+        ofProducers = new HashMap<>(byPartition);
+        shortestPause = shortestPause();
+
+        var ofLoads = stream.loadStalls.stream()
+                .collect(Collectors.groupingBy(stall -> stall.isOfAll() ? Gap.ALL : stall.partition()));
+        all = withLoads(allOfProducers, ofLoads.getOrDefault(Gap.ALL, List.of()));
+        ofLoads.remove(Gap.ALL);
+        ofLoads.forEach((partition, stalls) ->
+                byPartition.put(partition, withLoads(byPartition.getOrDefault(partition, Stream::empty), stalls)));
+        addEstimates();
+    }
+
+    /** A stall counts once if a producer has seen it too. */
+    private static SendTimes.Waits withLoads(SendTimes.Waits known, List<OutageStream.Stall> stalls) {
+        List<SendTimes.Wait> added = stalls.stream()
+                .filter(stall -> known.after(stall.from())
+                        .takeWhile(wait -> wait.from() < stall.to())
+                        .noneMatch(wait -> wait.length() >= Math.max(NOTICEABLE, stall.to() - stall.from() - LATE)))
+                .map(stall -> new SendTimes.Wait(stall.from(), stall.to(), stall.ended(), stall.from()))
+                .toList();
+        return added.isEmpty() ? known : SendTimes.Waits.of(Stream.concat(known.stream(), added.stream()));
+    }
+
+    private void addEstimates() {
+        List<SendTimes.Wait> waits = new ArrayList<>();
+        for (int i = 0; i < faults.size(); i++) {
+            InjectedFault fault = faults.get(i);
+            long next = i + 1 < faults.size() ? faults.get(i + 1).at() : OutageStream.NEVER;
+            if (!wasWriting(fault.at())) {
+                stream.loads.estimate(fault.at(), next).ifPresent(estimate -> {
+                    waits.add(estimate.longest());
+                    estimated.put(fault, estimate.precisionMs());
+                });
+            }
+        }
+        if (!waits.isEmpty()) {
+            byPartition.put(Gap.UNKNOWN, SendTimes.Waits.of(waits.stream()));
+        }
+    }
+
+    Optional<Double> precisionOfEstimateMs(InjectedFault fault) {
+        return Optional.ofNullable(estimated.get(fault));
+    }
+
+    boolean hasWriter() {
+        return !ofProducers.isEmpty()
+                || !stream.loadStalls.isEmpty()
+                || stream.loads.end().isPresent();
+    }
+
+    /** Returns true if a writer was running that would have noticed a stall. */
+    boolean wasWriting(long at) {
+        if (stream.loads.wasRecording(at)) {
+            return true;
+        }
+        if (stream.sends.isEmpty()) {
+            return !stream.stalls.isEmpty();
+        }
+        return begin <= at
+                && at < stream.end()
+                && allOfProducers
+                        .after(at)
+                        .findFirst()
+                        .filter(wait -> wait.from() > at && isPause(wait))
+                        .isEmpty();
+    }
+
+    /** Returns true if there was no long time in which nothing was sent, or whose stalls could be unreported. */
+    boolean wasAlwaysWriting(long from, long to) {
+        return LongStream.concat(
+                        LongStream.iterate(
+                                from, at -> at < to, at -> at + Math.max(PAUSE / 2, (to - from) / MAX_SAMPLES)),
+                        LongStream.of(to))
+                .allMatch(at -> stream.loads.hasReportedAll(at) || wasProducerSending(at));
+    }
+
+    private boolean wasProducerSending(long at) {
+        return !stream.sends.isEmpty()
+                && begin <= at
+                && at < stream.end()
+                && allOfProducers
+                        .after(at)
+                        .findFirst()
+                        .filter(wait -> wait.from() > at && wait.from() - wait.previous() > shortestPause)
+                        .isEmpty();
+    }
+
+    /** Returns true if the time before the wait was between two producers. */
+    private boolean isPause(SendTimes.Wait wait) {
+        return wait.from() - wait.previous() > shortestPause && stream.nobodyProduced(wait.previous(), wait.from());
     }
 
     /** Returns how long the producer itself says that a wait was; null if it says nothing of it. */
     Double measuredMs(TopicPartition partition, SendTimes.Wait wait) {
-        return stream.stalls.stream()
-                .filter(stall -> stall.isOf(partition) && endTogether(stall, wait))
+        return TimeIndex.after(stallsByEnd, wait.to() - NOTICEABLE, OutageStream.Stall::to).stream()
+                .takeWhile(stall -> endTogether(stall, wait))
+                .filter(stall -> stall.isOf(partition))
                 .min(Comparator.comparingLong(stall -> Math.abs(stall.to() - wait.to())))
                 .map(stall -> (stall.to() - stall.from()) / 1e3)
                 .orElse(null);
@@ -79,13 +188,13 @@ final class OutageWaits {
                 lasting.put(stall.partition(), stall.to());
             }
         }
-        waits.forEach((partition, all) -> byPartition.put(partition, all::stream));
+        waits.forEach((partition, all) -> byPartition.put(partition, SendTimes.Waits.of(all.stream())));
     }
 
     private SendTimes.Waits waitsOfAll() {
         if (stream.sends.isEmpty()) {
-            return () ->
-                    stream.stalls.stream().filter(OutageStream.Stall::isOfAll).map(this::unseen);
+            return SendTimes.Waits.of(
+                    stream.stalls.stream().filter(OutageStream.Stall::isOfAll).map(this::unseen));
         }
         return ended(Gap.ALL, stream.allSends).and(openForAll());
     }
@@ -179,30 +288,28 @@ final class OutageWaits {
         double observed = end - begin - pauses();
         if (observed <= 0) return null;
         Map<TopicPartition, Long> lost = new TreeMap<>(OutageStream.BY_NAME);
-        byPartition.forEach((partition, waits) -> lost.put(partition, noticeable(waits)));
+        ofProducers.forEach((partition, waits) -> lost.put(partition, noticeable(waits)));
         Map.Entry<TopicPartition, Long> worst = Collections.max(lost.entrySet(), Map.Entry.comparingByValue());
         long sum = lost.values().stream().mapToLong(Long::longValue).sum();
         return new OutageFindings.Availability(
                 new OutageFindings.Observed(OutageStream.instant(begin), OutageStream.instant(end), observed / 1e3),
                 lost.size(),
                 sum / observed / lost.size(),
-                noticeable(all) / observed,
+                noticeable(allOfProducers) / observed,
                 worst.getKey().toString(),
                 worst.getValue() / observed);
     }
 
     private long pauses() {
-        long pause = shortestPause();
-        return all.stream()
-                .filter(wait -> wait.from() - wait.previous() > pause)
-                .filter(wait -> stream.nobodyProduced(wait.previous(), wait.from()))
+        return allOfProducers.stream()
+                .filter(this::isPause)
                 .mapToLong(wait -> wait.from() - wait.previous())
                 .sum();
     }
 
     private long shortestPause() {
-        Supplier<DoubleStream> intervals =
-                () -> all.stream().filter(SendTimes.Wait::ended).mapToDouble(wait -> wait.to() - wait.previous());
+        Supplier<DoubleStream> intervals = () ->
+                allOfProducers.stream().filter(SendTimes.Wait::ended).mapToDouble(wait -> wait.to() - wait.previous());
         long few = intervals.get().filter(us -> us * PAUSE_INTERVALS > PAUSE).count();
         if (2 * few < intervals.get().count()) return PAUSE; // the median is below, without sorting millions
         double usual = Spread.of(intervals.get()).map(Spread::median).orElse(0.0);

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.outage;
 
 import java.util.*;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.faults.timeline.FaultTimeline;
@@ -33,6 +34,25 @@ final class SendTimes {
         /** Returns those that lasted after a moment. Those of messages are found without going through all. */
         default Stream<Wait> after(long at) {
             return stream().filter(wait -> wait.to() > at).sorted(Comparator.comparingLong(Wait::from));
+        }
+
+        /** Returns waits that are searched by time. They may overlap, if they come from several writers. */
+        static Waits of(Stream<Wait> unsorted) {
+            List<Wait> all =
+                    unsorted.sorted(Comparator.comparingLong(Wait::from)).toList();
+            long longest = all.stream().mapToLong(Wait::length).max().orElse(0);
+            return new Waits() {
+                @Override
+                public Stream<Wait> stream() {
+                    return all.stream();
+                }
+
+                @Override
+                public Stream<Wait> after(long at) {
+                    return TimeIndex.after(all, at - longest, Wait::from).stream()
+                            .filter(wait -> wait.to() > at);
+                }
+            };
         }
 
         /** Returns these, and one that began later, if there is one. */

@@ -22,10 +22,8 @@ import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /**
- * What followed each fault. Of a run that has just ended, it is worked out from every event, once. Of another one, it
- * is what outages says in the stream, as the lab has it at its end, and before that, what the same analysis finds
- * without the acknowledgements, of which there may be millions: a gap is then one that the producer reports, of a
- * second or more.
+ * Gives the report the analysis of {@code outages}. While a run is followed, or if it has too many acknowledgements,
+ * the analysis uses only the stalls that the writers have reported. Stored {@code outage} events take precedence.
  */
 final class FaultCosts {
     private static final Set<String> TYPES = Set.of(
@@ -39,7 +37,16 @@ final class FaultCosts {
             "controller",
             "leader",
             "isr",
+            "node",
+            "perf-window",
             "stall");
+
+    private static final Set<String> SEND_TYPES = Set.of("ack", "send-error", "producer");
+
+    /** Each of them takes 32 bytes. */
+    private static final int MAX_SENDS = 1_000_000;
+
+    private static final int MAX_FAULTS_OF_FINISHED_RUN = 2_000;
     private static final int MOST_EVENTS = 100_000;
     private static final int MOST_FAULTS = 100;
     private static final int MOST_REPORTED = 500;
@@ -52,6 +59,9 @@ final class FaultCosts {
     private Optional<Gap> unexplained = Optional.empty();
 
     private int events;
+    private int sends;
+    private boolean isFinished;
+    private List<Gap> unattributed = List.of();
     private List<Outage> outages = List.of();
     private int eventsOfOutages;
 
@@ -64,12 +74,25 @@ final class FaultCosts {
         this.isWhole = isWhole;
     }
 
+    /** Call this before the first event, if the analysis will run only once. */
+    void expectFinishedRun() {
+        isFinished = true;
+    }
+
     void accept(Event event) {
         if (findings != null && event.type().equals("restored")) {
             restoredLater.accept(event);
         }
-        boolean isLeftOut = isWhole ? findings != null : !TYPES.contains(event.type()) || isFull();
-        if (isLeftOut) return;
+
+        boolean isSend = isFinished && SEND_TYPES.contains(event.type());
+        if (isSend && !isWhole && sends <= MAX_SENDS && ++sends > MAX_SENDS) {
+            stream.forgetSends();
+        }
+        boolean isWanted = isSend ? sends <= MAX_SENDS : TYPES.contains(event.type());
+        if (isWhole ? findings != null : !isWanted || isFull()) {
+            return;
+        }
+
         try {
             stream.add(event);
             events++;
@@ -80,7 +103,10 @@ final class FaultCosts {
 
     /** Returns whether there was more than is kept. */
     boolean isFull() {
-        return !isWhole && (events == MOST_EVENTS || stream.countFaults() >= MOST_FAULTS);
+        int maxEvents = isFinished ? 2 * MAX_SENDS : MOST_EVENTS;
+        return !isWhole
+                && (events >= maxEvents
+                        || stream.countFaults() >= (isFinished ? MAX_FAULTS_OF_FINISHED_RUN : MOST_FAULTS));
     }
 
     /** Takes what outages found out with every acknowledgement. */
@@ -98,7 +124,13 @@ final class FaultCosts {
 
     /** Returns the longest wait of writes that belongs to no fault. */
     Optional<Gap> unexplained() {
-        return isWhole ? findings().unattributed().stream().findFirst() : unexplained;
+        if (isWhole) {
+            return findings().unattributed().stream().findFirst();
+        }
+
+        outages();
+        return unexplained.or(
+                () -> unattributed.stream().filter(stall -> isFinished).findFirst());
     }
 
     /** Returns all that a run comes to that has ended: what comes later does not change it. */
@@ -117,7 +149,9 @@ final class FaultCosts {
                     .map(outage -> outage.restoredBy(restoredLater))
                     .toList();
         if (eventsOfOutages != events) {
-            outages = OutageAnalysis.of(stream).outages();
+            OutageFindings found = OutageAnalysis.of(stream);
+            outages = found.outages();
+            unattributed = found.unattributed();
             eventsOfOutages = events;
         }
         return outages.stream().map(this::asReported).toList();

@@ -84,6 +84,25 @@ public record Headline(Severity severity, String sentence, List<String> explanat
         return new Headline(severity, sentence, explanation.isEmpty() ? impact : explanation, lines);
     }
 
+    /** Adds results that aren't checks, of which the worst comes first. It becomes the headline if that is better. */
+    Headline with(List<StatusLine> results) {
+        if (results.isEmpty() || results.get(0).severity().compareTo(severity) >= 0) {
+            return withDetails(List.of(), results);
+        }
+
+        List<StatusLine> lines = new ArrayList<>(allButFirst(results));
+        if (severity != Severity.NONE) {
+            lines.add(new StatusLine(severity, sentence));
+        }
+        lines.addAll(statusLines);
+
+        // A met objective doesn't show that nothing was lost.
+        boolean isOnlyMet = results.get(0).severity() == Severity.PASS;
+        return isOnlyMet
+                ? withDetails(List.of(), results)
+                : new Headline(results.get(0).severity(), results.get(0).text(), explanation, lines);
+    }
+
     /** A failed check remains the headline even if the run was aborted. */
     private static boolean takesPrecedence(VerdictFile verdictFile, Headline checked) {
         boolean isWorse = verdictFile.verdict().compareTo(checked.severity.result()) > 0;

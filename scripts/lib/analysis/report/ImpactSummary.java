@@ -3,23 +3,29 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import scripts.lib.analysis.outage.Gap;
 
 /** Summarizes how long a run's faults stalled producers and consumers, in one sentence for each. */
 final class ImpactSummary {
-    private static final double MIN_STALL_SECONDS = 1;
+    private static final double MIN_WRITE_STALL_SECONDS = Gap.MIN_NOTICEABLE_MICROS / 1e6;
+    private static final double MIN_CONSUMER_STALL_SECONDS = 1;
 
     private final List<Incident> incidents;
+    private final boolean hasOtherStalls;
     private final ReportTranslator translator;
 
-    ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
+    /** @param hasOtherStalls whether writes also stalled at times that no fault explains */
+    ImpactSummary(List<Incident> incidents, boolean hasOtherStalls, ReportTranslator translator) {
         this.incidents = incidents;
+        this.hasOtherStalls = hasOtherStalls;
         this.translator = translator;
     }
 
     /** Returns an empty list if the run had no faults, or if their impact is unknown. */
     List<String> sentences() {
         List<Incident> stalls = incidents.stream()
-                .filter(incident -> incident.seconds() >= MIN_STALL_SECONDS)
+                .filter(incident -> incident.seconds()
+                        >= (incident.isConsumerStall() ? MIN_CONSUMER_STALL_SECONDS : MIN_WRITE_STALL_SECONDS))
                 .toList();
         if (stalls.isEmpty()) {
             return explainAbsenceOfStalls();
@@ -42,7 +48,8 @@ final class ImpactSummary {
 
     /** Returns a sentence only if no fault caused any wait, and the same remark applies to all faults. */
     private List<String> explainAbsenceOfStalls() {
-        if (incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())) {
+        if (hasOtherStalls
+                || incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())) {
             return List.of();
         }
 

@@ -160,10 +160,15 @@ final class Incidents {
     }
 
     private String noWaitRemark(Outage outage, double faultSeconds) {
-        if (lastAckSeconds.isEmpty()) {
+        if (outage.hasRemark("note.no-writer")) {
+            return translator.translate("wait.no-writer");
+        }
+
+        boolean isSeenByLoad = outage.hasRemark("note.no-outage") && run.windows.recordsStalls();
+        if (!isSeenByLoad && lastAckSeconds.isEmpty()) {
             return translator.translate("wait.no-producer");
         }
-        if (lastAckSeconds.get() < faultSeconds) {
+        if (!isSeenByLoad && lastAckSeconds.get() < faultSeconds) {
             return translator.translate("wait.no-ack-after");
         }
         if (progress == RunProgress.RUNNING) {

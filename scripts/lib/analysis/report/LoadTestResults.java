@@ -1,7 +1,9 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import scripts.lib.core.events.Event;
 
 /**
@@ -15,18 +17,26 @@ final class LoadTestResults {
     private static final List<String> REQUIRED_FIELDS =
             List.of("records", "recordsPerSec", "mbPerSec", "avgMs", "p99Ms", "failed");
 
-    private final List<Event> summaries;
+    private final List<Event> summaries = new ArrayList<>();
     private final ReportTranslator translator;
 
     LoadTestResults(RunModel run, ReportTranslator translator) {
         this.translator = translator;
 
-        // A load test with a warm-up emits a second summary, which covers only a part of the same test.
-        summaries = run.loadSummaries.stream()
-                .map(Event::new)
-                .filter(summary -> !Boolean.TRUE.equals(summary.value("steady")))
-                .filter(LoadTestResults::hasRequiredFields)
-                .toList();
+        for (Map<String, Object> fields : run.loadSummaries) {
+            if (!hasRequiredFields(new Event(fields))) {
+                continue;
+            }
+
+            if (Boolean.TRUE.equals(fields.get("steady")) && !summaries.isEmpty()) {
+                // This summary follows that of the whole test, whose failed sends still count.
+                Map<String, Object> steady = new HashMap<>(fields);
+                steady.put("failed", summaries.remove(summaries.size() - 1).value("failed"));
+                summaries.add(new Event(steady));
+            } else {
+                summaries.add(new Event(fields));
+            }
+        }
     }
 
     /** Returns one line for each load test, in the order of their events. */
@@ -60,6 +70,10 @@ final class LoadTestResults {
                 translator.decimal(summary.number("mbPerSec"), 2),
                 translator.decimal(summary.number("avgMs"), 2),
                 translator.decimal(summary.number("p99Ms"), 0));
+
+        if (Boolean.TRUE.equals(summary.value("steady"))) {
+            figures += translator.translate("load-test.steady");
+        }
 
         long failed = Math.round(summary.number("failed"));
         if (failed > 0) {

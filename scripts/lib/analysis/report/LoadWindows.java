@@ -2,77 +2,126 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongToDoubleFunction;
-import java.util.function.ToDoubleFunction;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import scripts.lib.analysis.outage.LoadInterval;
 import scripts.lib.core.events.Event;
 
-/**
- * The reporting intervals of a load test. When there are too many, two become one: rates averaged, latencies the worse.
- */
+/** Joins the reporting intervals in a run's events into the load tests that wrote them. */
 final class LoadWindows {
-    private static final int MOST = 2_000;
+    /** In an earlier release's events, an interval continues a test that ended within this share of its length. */
+    private static final double JITTER_SHARE = 0.3;
 
-    private record Window(long end, double records, double rate, Latency latency) {
-        double begin() {
-            return end - records / Math.max(1e-9, rate) * 1e6;
-        }
+    /** A stall leaves at least this share of an interval for its records, so that jitter can't cause a spike. */
+    private static final double MIN_ACTIVE_SHARE = 0.1;
 
-        Window and(Window next) {
-            return new Window(next.end, records + next.records, (rate + next.rate) / 2, latency.worse(next.latency));
-        }
-    }
+    private static final int MAX_OPEN_TESTS = 100;
 
-    private record Latency(double p50, double p99, double max) {
-        Latency worse(Latency other) {
-            return new Latency(Math.max(p50, other.p50), Math.max(p99, other.p99), Math.max(max, other.max));
-        }
-    }
+    private record Window(LoadInterval interval, LoadChart.Latency latency, boolean isWarmup) {}
 
-    private List<Window> windows = new ArrayList<>();
-    private int merged = 1;
-    private int warmup;
+    private final List<Window> windows = new ArrayList<>();
+
+    /** The ends of the stalls of all partitions, by load test and start. */
+    private final Map<String, NavigableMap<Long, Long>> stalls = new HashMap<>();
 
     void add(Event event) {
-        Latency latency = new Latency(
+        var latency = new LoadChart.Latency(
                 event.number(event.has("p50Ms") ? "p50Ms" : "avgMs"),
                 event.number(event.has("p99Ms") ? "p99Ms" : "maxMs"),
                 event.number("maxMs"));
-        windows.add(new Window(event.time(), event.number("records"), event.number("recordsPerSec"), latency));
-        if (event.denies("steady")) warmup++;
-        if (windows.size() > MOST) merge();
+        windows.add(new Window(LoadInterval.of(event), latency, event.denies("steady")));
     }
 
-    private void merge() {
-        List<Window> half = new ArrayList<>();
-        for (int i = 0; i + 1 < windows.size(); i += 2) half.add(windows.get(i).and(windows.get(i + 1)));
-        if (windows.size() % 2 == 1) half.add(windows.get(windows.size() - 1));
-        windows = half;
-        merged *= 2;
+    void addStall(String run, long from, long to) {
+        stalls.computeIfAbsent(run, unused -> new TreeMap<>()).put(from, to);
     }
 
-    Map<String, Object> forPage(List<ReportTranslator.Text> summedUp, LongToDoubleFunction seconds) {
-        windows.sort(Comparator.comparingLong(Window::end));
-        if (warmup > 0) {
-            summedUp.add(ReportTranslator.Text.of("note.warm-up", warmup));
+    int warmupIntervals() {
+        return (int) windows.stream().filter(Window::isWarmup).distinct().count();
+    }
+
+    /** Returns true if a load test has recorded its stalls, so that the run needs no other writer. */
+    boolean recordsStalls() {
+        return windows.stream().anyMatch(window -> window.interval.recordsStalls());
+    }
+
+    /** Returns the steps of each load test. Within a test, each step starts where the previous one ends. */
+    List<List<LoadChart.Step>> tests() {
+        List<List<LoadChart.Step>> tests = new ArrayList<>();
+        Map<String, List<LoadChart.Step>> testsByRun = new HashMap<>();
+        windows.sort(Comparator.comparingLong((Window window) -> window.interval.to())
+                .thenComparingInt(Window::hashCode));
+
+        Window previous = null;
+        for (Window window : windows) {
+            // A file that is given twice repeats its events.
+            if (window.equals(previous)) {
+                continue;
+            }
+            previous = window;
+
+            LoadInterval interval = window.interval;
+            List<LoadChart.Step> test = interval.run().isEmpty()
+                    ? guessTest(interval, tests).orElseGet(ArrayList::new)
+                    : testsByRun.computeIfAbsent(interval.run(), unused -> new ArrayList<>());
+            long from = test.isEmpty() ? interval.from() : endOf(test);
+            if (from < interval.to()) {
+                if (test.isEmpty()) {
+                    tests.add(test);
+                }
+                addSteps(window, from, test);
+            }
         }
-        if (merged > 1) summedUp.add(ReportTranslator.Text.of("note.combined-intervals", merged));
-        return Map.of(
-                "x", column(window -> seconds.applyAsDouble(window.end())),
-                "from", column(window -> seconds.applyAsDouble((long) window.begin())),
-                "rate", column(window -> rounded(window.rate())),
-                "p50", column(window -> rounded(window.latency().p50())),
-                "p99", column(window -> rounded(window.latency().p99())),
-                "max", column(window -> rounded(window.latency().max())));
+        return tests;
     }
 
-    /** Rounds to four decimals, which is more than can be seen. */
-    static double rounded(double value) {
-        return Math.round(value * 1e4) / 1e4;
+    private static Optional<List<LoadChart.Step>> guessTest(LoadInterval interval, List<List<LoadChart.Step>> tests) {
+        double tolerance =
+                interval.records() == 0 ? Double.MAX_VALUE : JITTER_SHARE * (interval.to() - interval.from());
+        return tests.subList(Math.max(0, tests.size() - MAX_OPEN_TESTS), tests.size()).stream()
+                .filter(test -> Math.abs(endOf(test) - interval.from()) <= tolerance)
+                .min(Comparator.comparingLong(test -> Math.abs(endOf(test) - interval.from())));
     }
 
-    private double[] column(ToDoubleFunction<Window> value) {
-        return windows.stream().mapToDouble(value).toArray();
+    private static long endOf(List<LoadChart.Step> test) {
+        return test.get(test.size() - 1).to();
+    }
+
+    /** An interval can be longer than a stall, so its records are spread over the time outside of stalls. */
+    private void addSteps(Window window, long from, List<LoadChart.Step> test) {
+        long to = window.interval.to();
+        NavigableMap<Long, Long> ofTest = stalls.getOrDefault(window.interval.run(), new TreeMap<>());
+        Long earlier = ofTest.floorKey(from);
+
+        List<long[]> pauses = new ArrayList<>();
+        long pausedUs = 0;
+        long position = from;
+        for (var stall : ofTest.subMap(earlier == null ? from : earlier, to).entrySet()) {
+            long[] pause = {Math.max(position, stall.getKey()), Math.min(to, stall.getValue())};
+            if (pause[0] < pause[1]) {
+                pauses.add(pause);
+                pausedUs += pause[1] - pause[0];
+                position = pause[1];
+            }
+        }
+
+        // The interval's own length is more precise than the distance between two events.
+        double activeUs = Math.max(to - window.interval.from() - pausedUs, MIN_ACTIVE_SHARE * (to - from));
+        double rate = window.interval.records() * 1e6 / activeUs;
+        position = from;
+        for (long[] pause : pauses) {
+            if (position < pause[0]) {
+                test.add(new LoadChart.Step(position, pause[0], rate, window.latency));
+            }
+            test.add(new LoadChart.Step(pause[0], pause[1], 0, window.latency));
+            position = pause[1];
+        }
+        if (position < to) {
+            test.add(new LoadChart.Step(position, to, rate, window.latency));
+        }
     }
 }

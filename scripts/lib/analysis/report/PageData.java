@@ -58,7 +58,10 @@ public final class PageData {
         page.put("links", run.links.toReportJson(run::seconds));
         gapsAndPartitions();
         marksAndSteps();
-        page.put("windows", run.windows.forPage(summedUp, run::seconds));
+        if (run.windows.warmupIntervals() > 0) {
+            summedUp.add(ReportTranslator.Text.of("note.warm-up", run.windows.warmupIntervals()));
+        }
+        page.put("windows", new LoadChart(run.windows.tests()).forPage(summedUp, run::seconds));
         page.put("summaries", run.loadSummaries);
         page.put("errors", errors());
         page.put("curves", curves());
@@ -260,8 +263,8 @@ public final class PageData {
         List<Double> milliseconds = new ArrayList<>();
         for (HistogramIterationValue value : us.percentiles(5)) {
             if (value.getPercentileLevelIteratedTo() < 100) {
-                percentiles.add(LoadWindows.rounded(value.getPercentileLevelIteratedTo()));
-                milliseconds.add(LoadWindows.rounded(value.getValueIteratedTo() / 1e3));
+                percentiles.add(LoadChart.rounded(value.getPercentileLevelIteratedTo()));
+                milliseconds.add(LoadChart.rounded(value.getValueIteratedTo() / 1e3));
             }
         }
         Map<String, Object> curve = new LinkedHashMap<>();

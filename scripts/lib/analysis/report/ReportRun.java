@@ -227,6 +227,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Reads everything once. */
     public void readAll() throws IOException {
+        model.costs.expectFinishedRun();
         if (stdin != null) readStdin();
         for (Path file : files) {
             try (BufferedInputStream in = new BufferedInputStream(TextFile.open(file.toFile()))) {

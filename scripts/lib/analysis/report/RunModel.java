@@ -69,6 +69,7 @@ final class RunModel {
     final Map<String, Tally> errors = new LinkedHashMap<>();
     final Map<String, Long> unknownTypes = new TreeMap<>();
     final Producers producers = new Producers();
+    final PipelineResults pipeline = new PipelineResults();
     final LatestResults verdicts = new LatestResults();
     final PowerCuts powerCuts = new PowerCuts();
     final LostRecords losses = new LostRecords();
@@ -121,6 +122,7 @@ final class RunModel {
             entry("wait", this::unexplained),
             entry("perf-window", event -> windows.add(event)),
             entry("perf-summary", this::loadSummary),
+            entry("objective", pipeline::addObjective),
             entry("evidence", event -> evidence = Optional.of(event)),
             entry("expectation", this::addExpectation),
             entry("mystery", event -> event.whole("seed")));
@@ -201,6 +203,7 @@ final class RunModel {
         TopicPartition partition = event.partition();
         acks.add(event);
         producers.acknowledged(event);
+        pipeline.addAcknowledgement(event);
 
         long sentUs = event.time() - event.whole("latencyUs");
         partitions.of(partition).ifPresent(timeline -> timeline.acknowledged(sentUs));
@@ -211,6 +214,9 @@ final class RunModel {
         long ended = began + Math.round(event.number("ms") * 1000);
         if (event.whole("partition", -1) < 0) {
             gaps.add(began, ended);
+            if (event.has("run")) {
+                windows.addStall(event.text("run"), began, ended);
+            }
         } else {
             partitions
                     .of(event.partition())
@@ -386,6 +392,7 @@ final class RunModel {
 
     private void loadSummary(Event event) {
         event.number("recordsPerSec");
+        pipeline.addLoadSummary(event);
         if (loadSummaries.size() < SUMMARIES) loadSummaries.add(event.scalars());
     }
 
@@ -397,6 +404,7 @@ final class RunModel {
         verdicts.add(result, event);
         if (result.check() == Check.DELIVERY) {
             losses.add(event);
+            pipeline.addDeliveryVerdict(event);
         }
     }
 

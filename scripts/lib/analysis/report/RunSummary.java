@@ -40,8 +40,12 @@ record RunSummary(
             ReportTranslator translator) {
         boolean isRunning = progress == RunProgress.RUNNING;
         Headline headline = isRunning ? Headline.pending(run, translator) : Headline.of(run, verdictFile, translator);
+        List<StatusLine> results = run.pipeline.lines(run.result(verdictFile), !run.setup.isEmpty(), translator);
+        headline = isRunning ? headline : headline.with(results);
+
         List<Incident> incidents = Incidents.of(run, progress, translator);
-        List<String> impact = new ImpactSummary(incidents, translator).sentences();
+        List<String> impact =
+                new ImpactSummary(incidents, run.costs.unexplained().isPresent(), translator).sentences();
         List<StatusLine> extraLines = extraStatusLines(run, translator);
         boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
 

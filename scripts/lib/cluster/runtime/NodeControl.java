@@ -65,7 +65,15 @@ public final class NodeControl {
                 session.emitAs(
                         SOURCE,
                         new FaultEvent(
-                                node.id(), node.name(), mode, runtime().name(), done.at(), null, null, confirmed));
+                                node.id(),
+                                node.name(),
+                                mode,
+                                runtime().name(),
+                                done.at(),
+                                null,
+                                null,
+                                confirmed,
+                                null));
             }
         };
         return injector.inject(fault, listener).done();

@@ -10,14 +10,23 @@ import java.time.Instant;
  * @param burstMs the length of each pause, if the node is slowed down by repeated pauses
  * @param everyMs the interval between the starts of those pauses
  * @param confirmed whether anything has shown the effect of the user's kill command, or null without such a command
+ * @param wasController whether the node was the active controller, or null if that is unknown
  */
 public record FaultEvent(
-        int node, String name, String mode, String runtime, Instant at, Long burstMs, Long everyMs, Boolean confirmed) {
+        int node,
+        String name,
+        String mode,
+        String runtime,
+        Instant at,
+        Long burstMs,
+        Long everyMs,
+        Boolean confirmed,
+        Boolean wasController) {
     public FaultEvent(int node, String name, String mode, String runtime, Instant at) {
         this(node, name, mode, runtime, at, null, null);
     }
 
     public FaultEvent(int node, String name, String mode, String runtime, Instant at, Long burstMs, Long everyMs) {
-        this(node, name, mode, runtime, at, burstMs, everyMs, null);
+        this(node, name, mode, runtime, at, burstMs, everyMs, null, null);
     }
 }

@@ -77,7 +77,10 @@ final class FaultReport implements Injector.Listener {
         printResult(node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
         String at = done.at().toString();
         Boolean confirmed = isExternal ? done.isConfirmed() : null;
-        output.emit("fault", new FaultEvent(node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed));
+        Boolean wasController = plan.activeController() < 0 ? null : plan.activeController() == node.id();
+        output.emit(
+                "fault",
+                new FaultEvent(node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed, wasController));
         if (mode == FaultRequest.Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
             output.say(
                     "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
@@ -132,7 +135,8 @@ final class FaultReport implements Injector.Listener {
         return Invocation.command("start-node", arguments);
     }
 
-    record FaultEvent(int node, String name, String mode, String runtime, String at, Boolean confirmed) {}
+    record FaultEvent(
+            int node, String name, String mode, String runtime, String at, Boolean confirmed, Boolean wasController) {}
 
     record RestoredEvent(int node, String name, String runtime, String at) {}
 }

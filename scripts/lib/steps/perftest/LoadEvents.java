@@ -13,12 +13,22 @@ import scripts.lib.core.util.Phrases;
 public abstract class LoadEvents extends LoadWarnings {
     final boolean hasWarmup;
 
+    /** Tells concurrent load tests apart. */
+    String runId;
+
+    boolean recordsStalls;
+
     protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
         super(clients, commandConfig, messages);
         hasWarmup = pace.warmup() > 0;
     }
 
     protected abstract void emit(String type, Map<String, Object> fields);
+
+    @Override
+    public void onStart(String runId) {
+        this.runId = runId;
+    }
 
     @Override
     public void onNewError(Exception error, Duration waited) {
@@ -42,6 +52,8 @@ public abstract class LoadEvents extends LoadWarnings {
         if (hasWarmup) {
             fields.put("steady", interval.isSteady());
         }
+        fields.putAll(
+                Output.ordered("run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
         emit("perf-window", fields);
     }
 
@@ -55,6 +67,7 @@ public abstract class LoadEvents extends LoadWarnings {
                 result.pauses().ms(),
                 "clientSaturated",
                 result.wasSaturated()));
+        whole.put("run", runId);
         emit("perf-summary", whole);
 
         if (hasWarmup) {

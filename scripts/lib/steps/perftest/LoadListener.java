@@ -15,7 +15,10 @@ public interface LoadListener {
 
     default void onWaiting(Instant start) {}
 
-    default void onStart() {}
+    default void onStart(String runId) {}
+
+    /** Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic. */
+    default void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {}
 
     default void onProgress(Progress progress) {}
 

@@ -8,6 +8,7 @@ import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,9 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         terminal = Terminal.on(output.err);
         columns = Terminal.columns(output.out);
         topics = settings.workload().topics();
+
+        // Without acknowledgements, a client can't tell that a broker has stopped.
+        recordsStalls = !clients.properties().getProperty("acks", "").strip().equals("0");
         output.out = terminal.above(output.out);
         output.err = terminal.above(output.err);
     }
@@ -57,11 +61,20 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
     }
 
     @Override
-    public void onStart() {
+    public void onStart(String runId) {
+        super.onStart(runId);
         if (hasWarmup) {
             print("Warmup first " + measurement.warmupRecords
                     + " records. Steady state results will print after the complete test summary.");
         }
+    }
+
+    @Override
+    public void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {
+        var fields = Output.ordered("topic", topic, "partition", partition, "from", from.toString());
+        fields.putAll(
+                Output.ordered("ms", length.toMillis(), "ended", hasEnded, "run", topics.size() == 1 ? runId : null));
+        emit("stall", fields);
     }
 
     @Override
@@ -105,6 +118,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         List<String> missed = missedObjectives(run);
         fileErrors.forEach(messages);
         missed.forEach(messages);
+        missed.forEach(text -> emit("objective", Output.ordered("met", false, "text", text)));
 
         // A reader that closes the pipe, as head does, only shortens the run. The result still decides the code.
         if (run.interrupted() && !output.out.checkError()) {

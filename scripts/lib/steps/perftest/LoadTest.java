@@ -79,6 +79,7 @@ public final class LoadTest {
     private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
     private Optional<RangeLedger> ledger = Optional.empty();
+    private Stalls[] stalls;
     private Duration maxDeliveryTime;
     private Saturation saturation;
 
@@ -211,11 +212,15 @@ public final class LoadTest {
             @Override
             public void onCompletion(RecordMetadata metadata, Exception error) {
                 long nowNanos = System.nanoTime();
+                Stalls ofTopic = stalls[stalls.length == 1 ? 0 : (int) (index % stalls.length)];
+                int partition = metadata == null ? -1 : metadata.partition();
                 if (error != null) {
+                    ofTopic.unanswered(partition, sentNanos);
                     recordFailure(this, tallies.of(index), error, nowNanos);
                     return;
                 }
 
+                ofTopic.acknowledged(partition, sentNanos, nowNanos);
                 tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                 if (isReadBack) {
                     acknowledged.set((int) index);
@@ -407,7 +412,7 @@ public final class LoadTest {
             schedule = new Schedule(
                     startNanos, pace.recordsPerSecond(), count, pace.duration().toNanos());
             meter.begin(startNanos);
-            listener.onStart();
+            listener.onStart(Long.toHexString(runId));
             if (recording.hdrLog().isPresent()) {
                 log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
             }
@@ -443,6 +448,10 @@ public final class LoadTest {
                 producer.initTransactions();
             }
         }
+        stalls = workload.topics().stream()
+                .map(name -> new Stalls(
+                        name, senders.get(0).producer.partitionsFor(name).size()))
+                .toArray(Stalls[]::new);
         if (workload.isReadBack()) {
             reader = Optional.of(new Reader());
             reader.orElseThrow().seekToEnd();
@@ -490,11 +499,22 @@ public final class LoadTest {
                 saturation.add(connector.sampleCpu());
             }
 
+            reportStalls();
             ledger.ifPresent(RangeLedger::collect);
             if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                 listener.onInterval(meter.endInterval());
                 // A failure doesn't matter yet, because the disk may have room again at the end.
                 ledger.ifPresent(file -> ResultFiles.tryWriting(file::checkpoint));
+            }
+        }
+    }
+
+    private void reportStalls() {
+        for (Stalls ofTopic : stalls) {
+            for (Stalls.Stall stall = ofTopic.found.poll(); stall != null; stall = ofTopic.found.poll()) {
+                Instant from = Instant.now().minusNanos(System.nanoTime() - stall.fromNanos());
+                Duration length = Duration.ofNanos(stall.toNanos() - stall.fromNanos());
+                listener.onStall(stall.topic(), stall.partition(), from, length, stall.hasEnded());
             }
         }
     }
@@ -535,6 +555,9 @@ public final class LoadTest {
     }
 
     private LoadResult finish(long startMs, LoadResult.GcPauses pauses) {
+        Stream.of(stalls).forEach(ofTopic -> ofTopic.finish(endNanos));
+        reportStalls();
+
         LoadSummary.Interval remainder = meter.endInterval();
         if (remainder.summary().latencies().hasValues()) {
             listener.onRemainder(remainder);

@@ -1,6 +1,3 @@
-// Apache's tool has a heap of 512 MB even on a machine with 1 GB.
-//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65
-
 package scripts.lib.steps.perftest;
 
 import java.io.PrintWriter;

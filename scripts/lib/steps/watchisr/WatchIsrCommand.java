@@ -3,6 +3,7 @@ package scripts.lib.steps.watchisr;
 import static scripts.lib.core.util.ExitCodes.FAILED;
 import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
 import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
+import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
 
 import java.io.PrintWriter;
@@ -126,6 +127,11 @@ public class WatchIsrCommand implements Callable<Integer> {
         } catch (InterruptedException | InterruptException e) {
             report.sayInterrupted();
             return INTERRUPTED;
+        } catch (Exit e) {
+            if (e.code == MISSED) {
+                output.emit("objective", Output.ordered("met", false, "text", e.getMessage()));
+            }
+            throw e;
         }
 
         if (until != null && !until.test(last)) {

@@ -25,7 +25,7 @@ const MAX_EXTRAPOLATION_MS = 1500;
 function showLiveStatus() {
   for (const element of byId('top').querySelectorAll('[data-now]')) {
     const run = data.runs[Number(element.getAttribute('data-now'))];
-    const { severity, headline, details } = liveStatus(run);
+    const { severity, headline, details } = unlessOutdated(run, liveStatus(run));
     const paragraph = details.join(' ').trim();
 
     element.className = 'verdict ' + severity;
@@ -36,6 +36,19 @@ function showLiveStatus() {
     });
     updateOngoingStall(element.parentElement, run);
   }
+}
+
+/**
+ * Good news counts only while it is current.
+ * @param {Run} run
+ * @param {LiveStatus} status
+ * @returns {LiveStatus}
+ */
+function unlessOutdated(run, status) {
+  const isOutdated = Date.now() - heardAt > CONNECTION_TIMEOUT_MS || run.cluster?.overview.outdated;
+  return isOutdated && status.severity === 'pass'
+    ? { severity: 'incomplete', headline: translate('web.live.outdated'), details: status.details }
+    : status;
 }
 
 /**

@@ -113,44 +113,38 @@ function summedInWords(delays, t) {
 // ---- The load test ----
 
 /**
- * Returns a load test's windows as steps: each from its begin to its end, with a break where none follows at once.
- * @type {(windows: LoadWindows, ...fields: ('rate' | 'p50' | 'p99' | 'max')[]) => uPlot.AlignedData}
+ * Returns values as steps, each from the start of its window to the end. There is a hole only where no test was running.
+ * @type {(windows: LoadWindows, columns: (number | null)[][]) => uPlot.AlignedData}
  */
-function windowSteps(windows, ...fields) {
+function windowSteps(windows, columns) {
   /** @type {number[]} */
   const x = [];
   /** @type {(number | null)[][]} */
-  const columns = fields.map(() => []);
-  /** @type {(t: number, values: (number | null)[]) => void} */
-  const add = (t, values) => {
+  const steps = columns.map(() => []);
+  /** @type {(t: number, i: number | null) => void} */
+  const add = (t, i) => {
     x.push(t);
-    columns.forEach((column, k) => column.push(values[k]));
+    steps.forEach((column, k) => column.push(i === null ? null : columns[k][i]));
   };
-  const lastValues = () => columns.map(last);
+
   windows.x.forEach((to, i) => {
-    const previous = i ? windows.x[i - 1] : -Infinity;
-    const from = windowBegin(windows, i, previous);
-    if (i && from > previous) {
-      add(previous, lastValues());
-      add(previous + .0005, columns.map(() => null));
-    }
-    add(from, fields.map(field => Math.max(windows[field][i], .001)));
-    if (i === windows.x.length - 1) {
-      add(to, lastValues());
+    add(windows.from[i], i);
+    const isLast = i === windows.x.length - 1;
+    if (isLast || windows.from[i + 1] > to + .001) {
+      add(to, i);
+      if (!isLast) {
+        add(to + .0005, null);
+      }
     }
   });
-  return [x, ...columns];
+  return [x, ...steps];
 }
 
-/**
- * A window's begin is worked out from its rate: what is near the end of the one before it is that.
- * @param {LoadWindows} windows @param {number} i @param {number} previous
- */
-function windowBegin(windows, i, previous) {
-  const begin = windows.from[i];
-  const follows = i > 0 && begin - previous < .3 * (windows.x[i] - previous);
-  return follows ? previous : Math.max(begin, previous + .001);
-}
+/** A window without acknowledgements has no latency. @type {(latenciesMs: number[]) => (number | null)[]} */
+const measured = latenciesMs => latenciesMs.map(value => value || null);
+
+/** @type {(i: number) => string} */
+const partColour = i => nodeColour(i + 2);
 
 /** @type {Panel} */
 const loadPanel = {
@@ -159,8 +153,11 @@ const loadPanel = {
   has: run => run.windows.x.length > 0,
   times: run => [run.windows.from[0], last(run.windows.x)],
   height: () => 100,
-  data: run => windowSteps(run.windows, 'rate'),
-  series: () => [stepLine('records/s', () => C.lines[0], { fill: () => C.lines[0] + '26' })],
+  data: run => windowSteps(run.windows, [run.windows.rate, ...run.windows.parts]),
+  series: run => [
+    stepLine('records/s', () => C.lines[0], { fill: () => C.lines[0] + '26' }),
+    ...run.windows.parts.map((rates, i) => stepLine('test ' + (i + 1), () => partColour(i), { width: 1 })),
+  ],
   y: run => [0, max(run.windows.rate) * 1.15],
 
   read(run, t) {
@@ -174,7 +171,10 @@ const loadPanel = {
     return [translate('web.load.intervals', x.length), translate('web.load.peak', max(rate))];
   },
 
-  key: () => [],
+  key: run => [
+    ...(run.windows.parts.length ? [[asLine(C.lines[0]), translate('web.load.total')]] : []),
+    ...run.windows.parts.map((rates, i) => [asLine(partColour(i)), translate('web.load.part', i + 1)]),
+  ],
 };
 
 /** @type {Panel} */
@@ -186,13 +186,16 @@ const loadLatencyPanel = {
   times: run => [run.windows.from[0], last(run.windows.x)],
   height: () => 112,
   axis: () => LOG_AXIS,
-  data: run => windowSteps(run.windows, 'max', 'p99', 'p50'),
+  data: run => windowSteps(run.windows, [run.windows.max, run.windows.p99, run.windows.p50].map(measured)),
   series: () => [
     stepLine('maximum', () => C.lines[2]),
     stepLine('p99', () => C.lines[1]),
     stepLine('p50', () => C.lines[0]),
   ],
-  y: run => decades(min(run.windows.p50), max(run.windows.max)),
+  y(run) {
+    const highest = max(run.windows.max) || 1;
+    return decades(Math.min(min(run.windows.p50.filter(Boolean)), highest), highest);
+  },
 
   read(run, t) {
     const { p50, p99, max } = run.windows;

@@ -52,7 +52,10 @@ const nodesPanel = {
     if (changes) {
       return [translate('web.nodes.changes', changes, last(active))];
     }
-    return run.controller.node.includes(NO_LEADER)
+
+    // Only the lab watches the controller from before its first fault until its end.
+    const mayHaveMissed = run.faults?.length > 0 && !run.phases.length;
+    return mayHaveMissed || run.controller.node.includes(NO_LEADER)
       ? [translate('web.nodes.only-controller', active[0])]
       : [translate('web.nodes.same-controller', active[0])];
   },

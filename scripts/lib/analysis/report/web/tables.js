@@ -83,7 +83,7 @@ function faultRow(run, outage) {
     [clock(run, outage.at), rel(outage.at)],
     electionCell(run, outage),
     firstAckCell(run, outage),
-    run.acks ? momentCell(run, outage, 'allAck', NO_VALUE) : [NO_VALUE],
+    momentCell(run, outage, 'allAck', NO_VALUE),
     momentCell(run, outage, 'restored',
       LIVE ? translate('web.outages.not-yet') : translate('web.outages.not-observed')),
     inSyncCell(run, outage),
@@ -101,10 +101,20 @@ function faultRow(run, outage) {
  * @param {Run} run @param {FaultCost} outage @param {Moment} moment @param {string} none
  */
 function momentCell(run, outage, moment, none) {
-  return outage[moment] == null
-    ? [none]
-    : ['+' + dur(outage[moment] - outage.at), clock(run, outage[moment])];
+  if (outage[moment] == null) {
+    return [none];
+  }
+
+  const time = '+' + dur(outage[moment] - outage.at);
+  const isBound = outage.notes.includes(BOUND_NOTES[moment]);
+  return [isBound ? translate('web.outages.by', time) : time, clock(run, outage[moment])];
 }
+
+/**
+ * These remarks mean that no watcher was running, so a moment is only an upper bound.
+ * @type {Record<string, string>}
+ */
+const BOUND_NOTES = { elected: 'note.elected-by', inSync: 'note.in-sync-by' };
 
 /** What to say where a moment was not seen, by the remark of outages on it. */
 const CONTROLLER_NOTES = {

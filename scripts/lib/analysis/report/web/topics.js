@@ -1,6 +1,6 @@
 // Shows the dashboard's table of topics. A topic opens to show its partitions.
 
-/** With more topics than this, the table offers a filter. The server sends the worst topics first. */
+/** Beyond this many rows, the table lists only unhealthy topics. The server sends the worst topics first. */
 const MAX_TOPIC_ROWS = 25;
 
 /** @type {Set<string>} */
@@ -38,10 +38,12 @@ function showTopics() {
   const filter = /** @type {HTMLInputElement} */ (byId('topic-filter'));
   filter.hidden = overview.topics.length <= MAX_TOPIC_ROWS && !filter.value;
   const matches = overview.topics.filter(({ name }) => name.toLowerCase().includes(filter.value.trim().toLowerCase()));
-  const rows = matches.slice(0, MAX_TOPIC_ROWS).flatMap(topicRows);
+  const unhealthy = matches.filter(({ state }) => !['healthy', 'unknown'].includes(state.name));
+  const limit = Math.max(MAX_TOPIC_ROWS, unhealthy.length);
+  const rows = matches.slice(0, limit).flatMap(topicRows);
   const notes = [
     overview.outdated ? translate('web.topics.last-known') : '',
-    matches.length > MAX_TOPIC_ROWS ? translate('web.topics.limit', MAX_TOPIC_ROWS, matches.length) : '',
+    matches.length > limit ? translate('web.topics.limit', limit, matches.length) : '',
   ];
   patch(byId('topic-list'), el('div', { id: 'topic-list' },
     rows.length ? table('topics', numericFrom(TOPIC_HEADS.map(text => [text]), 1), rows) : null,

@@ -224,6 +224,8 @@ interface LoadWindows {
   x: number[];
   from: number[];
   rate: number[];
+  /** The rate of each load test, if several ran at once. */
+  parts: number[][];
   p50: number[];
   p99: number[];
   max: number[];

@@ -175,7 +175,7 @@ class OutagesStreamTest extends OutageEvents {
         String others = "{\"ts\":\"2026-11-24T12:00:00.000000Z\",\"source\":\"report\",\"type\":\"page\","
                 + "\"at\":\"runs/x/report.html\",\"runs\":1,\"events\":1,\"damaged\":0}\n"
                 + "{\"ts\":\"yesterday\",\"type\":\"of-tomorrow\",\"at\":[1],\"node\":\"x\",\"from\":{}}\n"
-                + "{\"type\":\"perf-window\"}\n";
+                + "{\"type\":\"perf-summary\"}\n";
         TestCluster.Run run = run(folder, others + text() + others).exits(0);
         assertEquals("", run.err());
         String damaged = "{\"ts\":\"2026-11-24T12:00:00.000000Z\",\"type\":\"ack\",\"topic\":\"t\",\"latencyUs\":5}\n"

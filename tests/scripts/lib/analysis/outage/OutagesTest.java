@@ -254,7 +254,7 @@ class OutagesTest extends OutageEvents {
                 .ack(1, 20_100, 20_107)
                 .seen();
         assertEquals(7, seen.outages().get(0).worst().ms());
-        noted(seen.outages().get(0), "didn't cause an outage");
+        noted(seen.outages().get(0), "No writer was sending");
         assertNull(seen.outages().get(0).moments().firstAck());
         assertEquals(0, seen.availability().share());
     }

@@ -144,7 +144,7 @@ class BrowserTest {
         for (String panel : PANELS) assertTrue(drawn(panel) > 800, panel + " is empty: " + drawn(panel) + " pixels");
         assertTrue(browser.number("return curvePlot.data[0].length") > 20, "percentiles");
         String faults = browser.text(".faults tbody");
-        for (String s : List.of("kill node 1", "12:00:10.000", "+2.00 s", "+5.50 s", "+5.60 s", "+10.0 s", "+12.0 s"))
+        for (String s : List.of("kill node 1", "12:00:10.000", "+2.00 s", "+5.50 s", "+5.55 s", "+10.0 s", "+12.0 s"))
             assertTrue(faults.contains(s), s + " in " + faults);
         assertTrue(browser.text(".phases tbody").contains("5.75 s"), browser.text(".phases tbody"));
     }

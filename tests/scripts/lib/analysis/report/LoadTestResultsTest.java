@@ -85,11 +85,13 @@ class LoadTestResultsTest {
     }
 
     @Test
-    void ignoresSecondSummaryOfTestWithWarmUp() throws Exception {
+    void showsTheSteadyFiguresAfterAWarmUp() throws Exception {
         PlantedRun run = addLoadTest(new PlantedRun(), 1);
         addLoadTest(run, 2).with("steady", true, "recordsPerSec", 50_000.0);
 
-        assertEquals(List.of("Load test: " + FIGURES), loadTestLines(run));
+        assertEquals(
+                List.of("Load test: " + FIGURES.replace("41,235", "50,000") + ", after the warm-up"),
+                loadTestLines(run));
     }
 
     @Test

@@ -20,6 +20,9 @@ class ReportGapTest {
         PlantedRun run = new PlantedRun().fault(10, 1, "kill");
         for (int second = 1; second < 10; second++) run.ack(0, second, second);
         for (int partition : List.of(-1, 0)) run.stall(partition, 9, 29).with("ended", ended);
+        if (ended) {
+            run.ack(0, 10, 29);
+        }
         return ReportTest.map(
                 ReportTest.list(ReportTest.page(run, folder).get("outages")).get(0));
     }

@@ -70,8 +70,9 @@ class ReportHeaderTest {
 
     @Test
     void reportsDelayOfSlowLink() throws Exception {
-        PlantedRun run = new PlantedRun().boot("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
-        run.ack(0, 12.1, 14.1).ack(0, 14.2, 14.3).links(15, "up", 0, "1->2").stall(0, 12, 14.1);
+        PlantedRun run =
+                new PlantedRun().boot("fast", "all", 0).ack(1, 11, 11.01).links(12, "slow", 800, "1->2");
+        run.ack(1, 12.1, 14.1).ack(1, 14.2, 14.3).links(15, "up", 0, "1->2").stall(1, 12.1, 14.1);
 
         assertContainsInOrder(
                 headerText(run.finishWithChecks(0, 0)),
@@ -278,8 +279,7 @@ class ReportHeaderTest {
 
     private void assertLongestGap(String expected, PlantedRun run) throws Exception {
         ReportRun report = run.writeAndRead(directory.resolve("run"));
-        assertContainsInOrder(
-                headerText(report, report), "Longest time without any acknowledgement: " + expected + " in run");
+        assertContainsInOrder(headerText(report, report), "Longest stall of all partitions: " + expected + " in run");
     }
 
     @Test

@@ -125,12 +125,24 @@ public class ReportTest {
         Map<?, ?> o = map(
                 list(page(PlantedRun.controllerKilled(), folder).get("outages")).get(0));
         assertEquals(
-                Map.of("at", 10.0, "elected", 12.0, "firstAck", 15.5, "allAck", 15.6, "restored", 20.0, "inSync", 22.0),
+                Map.of(
+                        "at",
+                        10.0,
+                        "elected",
+                        12.0,
+                        "firstAck",
+                        15.45,
+                        "allAck",
+                        15.5,
+                        "restored",
+                        20.0,
+                        "inSync",
+                        22.0),
                 o.entrySet().stream()
                         .filter(e -> !List.of("node", "name", "mode", "notes", "gap", "waitedFrom", "hasReplicas")
                                 .contains(e.getKey()))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
-        assertEquals(5750, ((Number) map(o.get("gap")).get("ms")).intValue());
+        assertEquals(5600, ((Number) map(o.get("gap")).get("ms")).intValue());
     }
 
     /**

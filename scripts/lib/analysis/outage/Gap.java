@@ -28,7 +28,10 @@ public record Gap(TopicPartition of, Instant from, Instant to, boolean ended, Ph
     }
 
     public String name() {
-        return isOfAll() ? "all" : of.equals(UNKNOWN) ? "unknown" : of.toString();
+        if (of.equals(UNKNOWN)) {
+            return "unknown";
+        }
+        return isOfAll() ? "all" : of.toString();
     }
 
     public double ms() {

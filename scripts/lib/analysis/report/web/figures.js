@@ -99,7 +99,8 @@ function clientFigures(run) {
   const formatGap = seconds => seconds ? dur(seconds) : translate('web.figure.under', run.leastGap);
 
   return [
-    costFigure(translate('web.metric.write-stall'), run.acks ? longestStall(run) : longestStall(run) || null, formatGap),
+    costFigure(translate('web.metric.write-stall'),
+      run.acks ? longestStall(run) : longestStall(run) || null, formatGap),
     costFigure(translate('web.metric.stall-of-all'), run.acks ? longestGap(run) : null, formatGap),
     costFigure(translate('web.metric.consumer-stall'), run.records ? run.longestStall : null, dur),
     costFigure(translate('web.metric.send-errors'), run.acks ? sendErrors : null, num),

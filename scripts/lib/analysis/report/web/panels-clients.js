@@ -113,7 +113,7 @@ function summedInWords(delays, t) {
 // ---- The load test ----
 
 /**
- * Returns values as steps, each from the start of its window to the end. There is a hole only where no test was running.
+ * Returns values as steps, each from the start of its window to the end. There is a hole only where no test ran.
  * @type {(windows: LoadWindows, columns: (number | null)[][]) => uPlot.AlignedData}
  */
 function windowSteps(windows, columns) {

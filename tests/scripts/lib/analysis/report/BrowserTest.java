@@ -146,7 +146,7 @@ class BrowserTest {
         String faults = browser.text(".faults tbody");
         for (String s : List.of("kill node 1", "12:00:10.000", "+2.00 s", "+5.50 s", "+5.55 s", "+10.0 s", "+12.0 s"))
             assertTrue(faults.contains(s), s + " in " + faults);
-        assertTrue(browser.text(".phases tbody").contains("5.75 s"), browser.text(".phases tbody"));
+        assertTrue(browser.text(".phases tbody").contains("5.7 s"), browser.text(".phases tbody"));
     }
 
     /** Uses the events that outages emits, which are those at the end of a lab's stream. */

@@ -84,9 +84,12 @@ public record Headline(Severity severity, String sentence, List<String> explanat
         return new Headline(severity, sentence, explanation.isEmpty() ? impact : explanation, lines);
     }
 
-    /** Adds results that aren't checks, of which the worst comes first. It becomes the headline if that is better. */
+    /** Adds results other than checks, sorted worst first. One that is worse than the headline replaces it. */
     Headline with(List<StatusLine> results) {
-        if (results.isEmpty() || results.get(0).severity().compareTo(severity) >= 0) {
+        // A met objective never becomes the headline, because it doesn't show that nothing was lost.
+        if (results.isEmpty()
+                || results.get(0).severity() == Severity.PASS
+                || results.get(0).severity().compareTo(severity) >= 0) {
             return withDetails(List.of(), results);
         }
 
@@ -95,12 +98,7 @@ public record Headline(Severity severity, String sentence, List<String> explanat
             lines.add(new StatusLine(severity, sentence));
         }
         lines.addAll(statusLines);
-
-        // A met objective doesn't show that nothing was lost.
-        boolean isOnlyMet = results.get(0).severity() == Severity.PASS;
-        return isOnlyMet
-                ? withDetails(List.of(), results)
-                : new Headline(results.get(0).severity(), results.get(0).text(), explanation, lines);
+        return new Headline(results.get(0).severity(), results.get(0).text(), explanation, lines);
     }
 
     /** A failed check remains the headline even if the run was aborted. */

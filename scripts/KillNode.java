@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 86441d3d
+// The formatter notices an edit by this checksum: 018d2593
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -525,7 +525,8 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
-    public record Plan(FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController) {
+    public record Plan(
+            FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController, String clusterId) {
         boolean isRefused() {
             return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
         }
@@ -2219,7 +2220,7 @@ public class KillNode implements Callable<Integer> {
                 if (state.status() == QuorumStatus.FAILED) {
                     Effect failed =
                             Effect.unknown("the request for the quorum failed: " + observer.quorumError.getMessage());
-                    return new Plan(fault, targets, List.of(failed), ImpactModel.NONE);
+                    return new Plan(fault, targets, List.of(failed), ImpactModel.NONE, null);
                 }
                 return predict(fault, targets, state, observer.contact);
             } catch (Contact.Unreachable e) {
@@ -2230,7 +2231,8 @@ public class KillNode implements Callable<Integer> {
                         fault,
                         targets,
                         List.of(Effect.unknown("no broker responded within --timeout")),
-                        ImpactModel.NONE);
+                        ImpactModel.NONE,
+                        null);
             }
         }
 
@@ -2286,7 +2288,8 @@ public class KillNode implements Callable<Integer> {
             } catch (ExecutionException e) {
                 effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
             }
-            return new Plan(fault, targets, effects, before.controller());
+            return new Plan(
+                    fault, targets, effects, before.controller(), contact.view().clusterId());
         }
 
         /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
@@ -2678,13 +2681,12 @@ public class KillNode implements Callable<Integer> {
             };
             printResult(
                     node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
-            String at = done.at().toString();
-            Boolean confirmed = isExternal ? done.isConfirmed() : null;
-            Boolean wasController = plan.activeController() < 0 ? null : plan.activeController() == node.id();
-            output.emit(
-                    "fault",
-                    new FaultEvent(
-                            node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed, wasController));
+            var event = Output.ordered("node", node.id(), "name", node.name(), "mode", mode.toString());
+            event.putAll(Output.ordered(
+                    "runtime", runtime.name(), "at", done.at().toString(), "confirmed", done.isConfirmed()));
+            event.put("wasController", plan.activeController() < 0 ? null : plan.activeController() == node.id());
+            event.put("clusterId", plan.clusterId());
+            output.emit("fault", event);
             if (mode == FaultRequest.Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
                 output.say(
                         "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
@@ -2739,15 +2741,6 @@ public class KillNode implements Callable<Integer> {
             }
             return Invocation.command("start-node", arguments);
         }
-
-        record FaultEvent(
-                int node,
-                String name,
-                String mode,
-                String runtime,
-                String at,
-                Boolean confirmed,
-                Boolean wasController) {}
 
         record RestoredEvent(int node, String name, String runtime, String at) {}
     }
@@ -6639,6 +6632,15 @@ public class KillNode implements Callable<Integer> {
             } catch (IOException | UnsupportedOperationException e) {
                 return OptionalInt.empty();
             }
+        }
+
+        /** Returns the fields of an event or a JSON line, in the given order. */
+        public static Map<String, Object> ordered(Object... namesAndValues) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < namesAndValues.length; i += 2) {
+                fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+            }
+            return fields;
         }
     }
 

@@ -35,6 +35,7 @@ import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.WithoutConnection;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.util.Phrases;
 import scripts.lib.options.checks.JUnitOption;
 
 /**
@@ -127,6 +128,11 @@ public class Outages implements Callable<Integer> {
                 stream.countLabRuns() <= 1,
                 "The events come from " + stream.countLabRuns()
                         + " runs of the lab. Pass one run at a time, or compare them with './jbang report'.");
+        Cli.require(
+                stream.clusterIds().size() <= 1,
+                "The events come from different clusters, with the IDs "
+                        + Phrases.firstOf(stream.clusterIds(), NAMED)
+                        + ". Pass the events of one cluster at a time.");
         OutageFindings findings = OutageAnalysis.of(stream);
         show(findings);
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4dc846d8
+// The formatter notices an edit by this checksum: 35852dee
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -828,6 +828,7 @@ public class PerfTest implements Callable<Integer> {
         public Optional<String> checkTopics(Clients clients, List<String> topics, LoadListener listener)
                 throws Exception {
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
+                listener.onCluster(client.contact().view().clusterId());
                 Optional<String> id = Optional.empty();
                 for (String topic : topics) {
                     id = checkTopic(client.admin(), topic, listener);
@@ -880,6 +881,8 @@ public class PerfTest implements Callable<Integer> {
         default void onWaiting(Instant start) {}
 
         default void onStart(String runId) {}
+
+        default void onCluster(String id) {}
 
         /**
          * Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic.
@@ -1130,7 +1133,7 @@ public class PerfTest implements Callable<Integer> {
 
     /** Notices that records wait for a topic or for one of its partitions. See docs/reference/outages.md. */
     static final class Stalls {
-        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(200);
+        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(StallDiagnosis.MIN_STALL_MS);
         private static final int WHOLE_TOPIC = -1;
         private static final long NEVER = Long.MAX_VALUE;
 
@@ -2255,6 +2258,7 @@ public class PerfTest implements Callable<Integer> {
         String runId;
 
         boolean recordsStalls;
+        private String clusterId;
 
         protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
             super(clients, commandConfig, messages);
@@ -2266,6 +2270,11 @@ public class PerfTest implements Callable<Integer> {
         @Override
         public void onStart(String runId) {
             this.runId = runId;
+        }
+
+        @Override
+        public void onCluster(String id) {
+            clusterId = id;
         }
 
         @Override
@@ -2292,6 +2301,7 @@ public class PerfTest implements Callable<Integer> {
             }
             fields.putAll(Output.ordered(
                     "run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
+            fields.put("clusterId", clusterId);
             emit("perf-window", fields);
         }
 
@@ -2654,6 +2664,9 @@ public class PerfTest implements Callable<Integer> {
 
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
+        /** A shorter wait is normal latency, not a stall. */
+        public static final long MIN_STALL_MS = 200;
+
         /** A notice about the stall is waiting, so the search gets less time than other steps. */
         private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
 

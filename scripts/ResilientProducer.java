@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 06134285
+// The formatter notices an edit by this checksum: a1e5aaf1
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -336,8 +336,9 @@ public class ResilientProducer implements Callable<Integer> {
             Thread monitor = new Thread(this::monitor, "ledger-writer");
             SendSummary summary;
             try {
-                connect();
-                listener.onStart(effective);
+                TopicStart start = TopicStart.fetch(clients, settings.topic());
+                connect(start);
+                listener.onStart(effective, start.clusterId());
                 monitor.start();
                 Daemons.start("client-watch", this::watchClients);
                 sendAndClose();
@@ -595,8 +596,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        private void connect() throws Exception {
-            TopicStart start = TopicStart.fetch(clients, settings.topic());
+        private void connect(TopicStart start) throws Exception {
             partitions = start.offsets().size();
 
             // Each send() blocks only briefly, and is repeated until the record is too old.
@@ -835,7 +835,7 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /** Tells a check where to start reading. The ID reveals whether the topic has been recreated since. */
-    record TopicStart(String id, List<Long> offsets) {
+    record TopicStart(String id, List<Long> offsets, String clusterId) {
         /** An offline partition must not keep the producer from starting for all of --timeout. */
         private static final int OFFSETS_TIMEOUT_MS = 5_000;
 
@@ -857,7 +857,7 @@ public class ResilientProducer implements Callable<Integer> {
                 for (TopicPartition partition : partitions) {
                     offsets.add(endOffset(ends, partition));
                 }
-                return new TopicStart(id, offsets);
+                return new TopicStart(id, offsets, client.contact().view().clusterId());
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof AuthorizationException) {
                     throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + missingPermission(topic));
@@ -897,7 +897,7 @@ public class ResilientProducer implements Callable<Integer> {
     public interface SendListener {
         default void onLedgerKept(EarlierResult earlier) {}
 
-        default void onStart(SendSettings.EffectiveSettings effective) {}
+        default void onStart(SendSettings.EffectiveSettings effective, String clusterId) {}
 
         /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
         default void onResult(SendResult result) {}
@@ -1358,7 +1358,6 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
     public static class SendEvents implements SendListener {
-        private static final long MIN_STALL_MS = 1_000;
         private static final int MIN_STALL_RECORDS = 3;
 
         private final SendSettings settings;
@@ -1382,10 +1381,9 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onStart(SendSettings.EffectiveSettings effective) {
-            sink.emit(
-                    "producer",
-                    new ProducerEvent("start", settings.identity().producerId(), settings.topic(), null, null, null));
+        public void onStart(SendSettings.EffectiveSettings effective, String clusterId) {
+            String id = settings.identity().producerId();
+            sink.emit("producer", new ProducerEvent("start", id, settings.topic(), null, null, null, clusterId));
         }
 
         @Override
@@ -1415,12 +1413,15 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** A gap becomes an event only if it is longer than the schedule explains. */
+        /**
+         * The whole topic's gap includes the time between two records, so it must exceed what the schedule explains.
+         */
         @Override
         public void onGap(Gaps.Gap gap, Stall.Phase phase) {
             long ms = gap.length().toMillis();
-            if (ms >= MIN_STALL_MS
-                    && ms >= MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond()) {
+            boolean isScheduled = gap.partition() == Gaps.Gap.WHOLE_TOPIC
+                    && ms < MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond();
+            if (ms >= StallDiagnosis.MIN_STALL_MS && !isScheduled) {
                 String from = gap.from().toString();
                 sink.emit(
                         "stall",
@@ -1438,14 +1439,21 @@ public class ResilientProducer implements Callable<Integer> {
             String id = settings.identity().producerId();
             sink.emit(
                     "producer",
-                    new ProducerEvent("end", id, settings.topic(), s.acknowledged(), s.failed(), s.indeterminate()));
+                    new ProducerEvent(
+                            "end", id, settings.topic(), s.acknowledged(), s.failed(), s.indeterminate(), null));
 
             queue.awaitWritten();
         }
 
         // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
         record ProducerEvent(
-                String state, String producer, String topic, Long acknowledged, Long failed, Long indeterminate) {}
+                String state,
+                String producer,
+                String topic,
+                Long acknowledged,
+                Long failed,
+                Long indeterminate,
+                String clusterId) {}
 
         record AckEvent(
                 long seq,
@@ -1548,8 +1556,8 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onStart(SendSettings.EffectiveSettings effective) {
-            super.onStart(effective);
+        public void onStart(SendSettings.EffectiveSettings effective, String clusterId) {
+            super.onStart(effective, clusterId);
             clients = new Clients(effective.properties(), clients.timeout(), clients.clusterName());
             maxDeliveryUs = MICROSECONDS.convert(ClientHints.maxDeliveryTime(effective.properties()));
             start = new Reading(0, System.nanoTime());
@@ -1775,6 +1783,9 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
+        /** A shorter wait is normal latency, not a stall. */
+        public static final long MIN_STALL_MS = 200;
+
         /** A notice about the stall is waiting, so the search gets less time than other steps. */
         private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
 

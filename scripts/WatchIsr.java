@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 727a5606
+// The formatter notices an edit by this checksum: 3439eaa0
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -153,6 +153,7 @@ public class WatchIsr implements Callable<Integer> {
                 this::currentClients, new WatchSettings(topics, internal, interval, until != null && !once));
 
         IsrReport report = new IsrReport(output, output.json || once ? StatusArea.none() : StatusArea.on(output.out));
+        report.clusterId = () -> watcher.clusterId;
         Snapshot last;
         try (report) {
             if (once) {
@@ -807,6 +808,7 @@ public class WatchIsr implements Callable<Integer> {
         private final Supplier<Clients> connection;
         private final WatchSettings settings;
         private volatile Duration interval;
+        String clusterId;
 
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
@@ -911,6 +913,7 @@ public class WatchIsr implements Callable<Integer> {
         private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
             try (Poller poller = connect(deadlineNanos)) {
+                clusterId = poller.observer.contact.view().clusterId();
                 poller.topicReader.skipsHealthyTopics = isSingleLook;
                 if (isEndless) {
                     poller.observer.followNewCluster();
@@ -1502,6 +1505,7 @@ public class WatchIsr implements Callable<Integer> {
         private final long startNanos = System.nanoTime();
         private List<Recovery> reportedRecoveries = List.of();
         private int changes;
+        Supplier<String> clusterId = () -> null;
 
         IsrReport(Output output, StatusArea screen) {
             super(output::emit);
@@ -1536,6 +1540,7 @@ public class WatchIsr implements Callable<Integer> {
                         findings.listed.stream()
                                 .map(AffectedPartition::eventFields)
                                 .toList());
+                event.put("clusterId", clusterId.get());
                 event.put("reassignments", now.reassigned().size());
                 event.put("recoveries", now.recoveries());
                 event.put(

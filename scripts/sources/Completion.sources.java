@@ -7,8 +7,8 @@
 //SOURCES Grade.sources.java
 //SOURCES CheckDelivery.sources.java
 //SOURCES Health.sources.java
-//SOURCES PowerOff.sources.java
 //SOURCES Outages.sources.java
+//SOURCES PowerOff.sources.java
 //SOURCES Cluster.sources.java
 //SOURCES FindMaxRate.sources.java
 //SOURCES CheckTopic.sources.java

@@ -31,6 +31,7 @@
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
 //SOURCES ../lib/faults/timeline/LinkState.java
+//SOURCES ../lib/faults/timeline/SignsOfLife.java
 //SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java

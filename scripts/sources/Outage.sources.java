@@ -19,4 +19,15 @@
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/kafka/AffectedPartition.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java
+//SOURCES ../lib/core/kafka/ImpactModel.java
+//SOURCES ../lib/core/kafka/MinIsrCap.java
+//SOURCES ../lib/core/kafka/MinIsrs.java
+//SOURCES ../lib/core/kafka/PartitionReplicas.java
+//SOURCES ../lib/core/kafka/PartitionState.java
+//SOURCES ../lib/core/observer/QuorumRequests.java
+//SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/util/JsonText.java
+//SOURCES ../lib/core/util/Phrases.java

@@ -21,6 +21,8 @@
 //SOURCES ../lib/core/connection/LeaderConnections.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/kafka/Acks.java
+//SOURCES ../lib/core/kafka/AffectedPartition.java
+//SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java

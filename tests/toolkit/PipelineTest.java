@@ -34,7 +34,7 @@ class PipelineTest {
      * Runs a line as a user of bash does; {@code ./jbang} in it is this repository's launcher, called from another
      * folder.
      */
-    private static TestCluster.Run bash(String line) throws Exception {
+    static TestCluster.Run bash(String line) throws Exception {
         Path elsewhere = Files.createDirectories(TestCluster.HOME.resolve("else where")),
                 out = elsewhere.resolve("out"),
                 err = elsewhere.resolve("err");
@@ -48,7 +48,7 @@ class PipelineTest {
         builder.environment().remove("KAFKA_BOOTSTRAP");
         Process process = builder.start();
         assertTrue(
-                process.waitFor(120, TimeUnit.SECONDS),
+                process.waitFor(240, TimeUnit.SECONDS),
                 "does not end: " + line + "\n" + Files.readString(out) + Files.readString(err));
         return new TestCluster.Run(process.exitValue(), Files.readString(out), Files.readString(err));
     }

@@ -6,6 +6,7 @@ import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.observer.StallDiagnosis;
 
 /**
  * A time in which records waited: a producer's for an acknowledgement, or a consumer group's to be processed. One that
@@ -15,8 +16,7 @@ import scripts.lib.core.events.EventFields;
  * @param measuredMs the same by the producer's own clock ({@code stall}), if it reported it
  */
 public record Gap(TopicPartition of, Instant from, Instant to, boolean ended, Phases phases, Double measuredMs) {
-    /** A shorter wait is normal latency, not a stall. */
-    public static final long MIN_NOTICEABLE_MICROS = 200_000;
+    public static final long MIN_NOTICEABLE_MICROS = StallDiagnosis.MIN_STALL_MS * 1_000;
 
     static final TopicPartition ALL = new TopicPartition("", -1);
 

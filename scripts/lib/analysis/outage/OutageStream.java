@@ -102,6 +102,7 @@ public final class OutageStream {
     private final Set<NodeTime> controllersHit = new LinkedHashSet<>();
 
     private final Set<String> labRuns = new HashSet<>();
+    private final Set<String> clusterIds = new TreeSet<>();
     /** What each consumer group did, by its name. */
     final Map<String, Set<GroupEvent>> groups = new TreeMap<>();
 
@@ -118,11 +119,7 @@ public final class OutageStream {
     private final Map<String, Consumer<Event>> handlers = Map.ofEntries(
             entry("experiment", this::experiment),
             entry("fault", this::fault),
-            entry("power-cut", timeline::accept),
-            entry("phase", timeline::accept),
-            entry("restored", timeline::accept),
             entry("voter-back", e -> votersBack.add(new NodeTime(e.id("node"), e.at()))),
-            entry("link", timeline::accept),
             entry("controller", this::controller),
             entry("leader", this::leader),
             entry("isr", this::isr),
@@ -146,6 +143,8 @@ public final class OutageStream {
     public void add(Event event) {
         if (event.isOfLedger()) return;
         handlers.getOrDefault(event.type(), ignored -> {}).accept(event);
+        timeline.accept(event);
+        event.clusterId().ifPresent(clusterIds::add);
     }
 
     /** Takes the events of a JSON Lines file, or of stdin ({@code -}). Returns the lines that are damaged. */
@@ -176,7 +175,6 @@ public final class OutageStream {
             controllersHit.add(new NodeTime(event.id("node"), event.at()));
             looks.add(Looks.KILL_NODE, "controller", Optional.empty(), event.at());
         }
-        timeline.accept(event);
     }
 
     private void controller(Event event) {
@@ -293,6 +291,10 @@ public final class OutageStream {
 
     public int countLabRuns() {
         return labRuns.size();
+    }
+
+    public Set<String> clusterIds() {
+        return clusterIds;
     }
 
     /** Drops the acknowledgements, if there are too many. The stalls that the producers have reported remain. */

@@ -311,7 +311,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void controller(int node, int epoch, Instant at) {
-        reporter.emit(new ControllerEvent(node, (long) epoch, at));
+        reporter.emit(new ControllerEvent(node, (long) epoch, at, clusterId));
         String none = "no active controller" + (epoch < 0 ? "" : " after epoch " + epoch);
         print(node < 0 ? none : "controller " + node + " epoch " + epoch);
     }

@@ -73,6 +73,7 @@ public final class NodeControl {
                                 null,
                                 null,
                                 confirmed,
+                                null,
                                 null));
             }
         };

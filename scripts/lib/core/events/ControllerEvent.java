@@ -13,6 +13,7 @@ import java.util.Map;
  * @param at when the request was sent that revealed the controller; it approximates the time of the election
  * @param answering the voters that responded, if there is no active controller
  * @param silent the voters that didn't respond, if there is no active controller
+ * @param clusterId the ID of the cluster, which only watch-leaders fills in
  */
 public record ControllerEvent(
         int controller,
@@ -21,8 +22,9 @@ public record ControllerEvent(
         List<Map<String, Object>> voters,
         List<Map<String, Object>> observers,
         List<Integer> answering,
-        List<Integer> silent) {
-    public ControllerEvent(int controller, Long epoch, Instant at) {
-        this(controller, epoch, at, null, null, null, null);
+        List<Integer> silent,
+        String clusterId) {
+    public ControllerEvent(int controller, Long epoch, Instant at, String clusterId) {
+        this(controller, epoch, at, null, null, null, null, clusterId);
     }
 }

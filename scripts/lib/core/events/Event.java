@@ -187,4 +187,9 @@ public record Event(Map<String, Object> fields) {
         int end = Character.isHighSurrogate(text.charAt(LONGEST_TEXT - 2)) ? LONGEST_TEXT - 2 : LONGEST_TEXT - 1;
         return text.substring(0, end) + "\u2026"; // no half of a character
     }
+
+    /** Returns the ID of the cluster that the event describes, if its command has recorded that. */
+    public Optional<String> clusterId() {
+        return Optional.of(text("clusterId", "")).filter(id -> !id.isEmpty());
+    }
 }

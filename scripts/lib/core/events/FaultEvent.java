@@ -9,8 +9,9 @@ import java.time.Instant;
  * @param at when the fault took effect, which can be before the event was written
  * @param burstMs the length of each pause, if the node is slowed down by repeated pauses
  * @param everyMs the interval between the starts of those pauses
- * @param confirmed whether anything has shown the effect of the user's kill command, or null without such a command
+ * @param confirmed whether the fault is known to have affected a running node
  * @param wasController whether the node was the active controller, or null if that is unknown
+ * @param clusterId the ID of the cluster, or null if that is unknown
  */
 public record FaultEvent(
         int node,
@@ -21,12 +22,13 @@ public record FaultEvent(
         Long burstMs,
         Long everyMs,
         Boolean confirmed,
-        Boolean wasController) {
+        Boolean wasController,
+        String clusterId) {
     public FaultEvent(int node, String name, String mode, String runtime, Instant at) {
         this(node, name, mode, runtime, at, null, null);
     }
 
     public FaultEvent(int node, String name, String mode, String runtime, Instant at, Long burstMs, Long everyMs) {
-        this(node, name, mode, runtime, at, burstMs, everyMs, null, null);
+        this(node, name, mode, runtime, at, burstMs, everyMs, null, null, null);
     }
 }

@@ -20,6 +20,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.events.StallEvent;
+import scripts.lib.core.observer.StallDiagnosis;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.steps.resilientproducer.Gaps;
@@ -37,8 +38,6 @@ public final class UserProducer implements ProducingClient {
 
     /** After a fault, the lab waits this long for writes to resume on every partition that the program used. */
     private static final Duration ALL_PARTITIONS_TIMEOUT = Duration.ofMinutes(1);
-
-    private static final Duration MIN_REPORTED_STALL = Duration.ofSeconds(1);
 
     private final ExperimentCluster cluster;
     private final String topic;
@@ -78,11 +77,14 @@ public final class UserProducer implements ProducingClient {
     private void onWitnessEvent(Map<String, Object> event) {
         cluster.session.listener().accept(event);
 
-        for (Gaps.Gap gap : writes.accept(event)) {
-            if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
-                cluster.emit(new StallEvent(
-                        topic, gap.partition(), gap.from(), gap.length().toMillis(), true));
-            }
+        List<Gaps.Gap> longGaps = writes.accept(event).stream()
+                .filter(gap -> gap.length().toMillis() >= StallDiagnosis.MIN_STALL_MS)
+                .toList();
+
+        // If no record has waited that long, the topic's gap is only a pause of the program.
+        if (longGaps.stream().anyMatch(gap -> gap.partition() != WitnessedWrites.WHOLE_TOPIC)) {
+            longGaps.forEach(gap -> cluster.emit(new StallEvent(
+                    topic, gap.partition(), gap.from(), gap.length().toMillis(), true)));
         }
     }
 

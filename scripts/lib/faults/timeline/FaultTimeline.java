@@ -3,6 +3,7 @@ package scripts.lib.faults.timeline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,11 @@ public final class FaultTimeline {
     private final NavigableSet<Long> stepStarts = new TreeSet<>();
     private final LinkChanges links = new LinkChanges();
 
+    /** The faults that are known to have hit a running node. */
+    private final Set<InjectedFault> confirmed = new HashSet<>();
+
+    private final SignsOfLife signsOfLife = new SignsOfLife();
+
     /** Maps each node to its state changes by time. An empty value means that the node was restored. */
     private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
 
@@ -51,6 +57,9 @@ public final class FaultTimeline {
                 InjectedFault fault = onNode(event, event.text("mode", ""));
                 nodeFaults.add(fault);
                 changeState(fault);
+                if (Boolean.TRUE.equals(event.value("confirmed"))) {
+                    confirmed.add(fault);
+                }
             }
             case "power-cut" -> {
                 powerCuts.add(new NodeTime(event.id("node"), event.at()));
@@ -68,7 +77,7 @@ public final class FaultTimeline {
                     stepStarts.add(event.time());
                 }
             }
-            default -> {}
+            default -> signsOfLife.accept(event);
         }
     }
 
@@ -94,10 +103,20 @@ public final class FaultTimeline {
         return nodeFaults.size() + powerCuts.size() + restorations.size();
     }
 
-    /** Returns the faults on nodes. A power cut starts with a kill, which is reported as that power cut. */
+    /**
+     * Returns the faults on nodes, except those that hit a dead node. A power cut starts with a kill, which is reported
+     * as that power cut.
+     */
     public List<InjectedFault> nodeFaults() {
-        List<InjectedFault> faults = new ArrayList<>(nodeFaults);
-        faults.sort(Comparator.comparingLong(InjectedFault::at));
+        List<InjectedFault> faults = new ArrayList<>();
+        Map<Integer, InjectedFault> latestByNode = new HashMap<>();
+        nodeFaults.stream().sorted(Comparator.comparingLong(InjectedFault::at)).forEach(fault -> {
+            InjectedFault previous = latestByNode.get(fault.node());
+            if (previous == null || !hitsDeadNode(fault, previous)) {
+                latestByNode.put(fault.node(), fault);
+                faults.add(fault);
+            }
+        });
 
         for (NodeTime cut : powerCuts) {
             latest(faults, cut)
@@ -106,6 +125,15 @@ public final class FaultTimeline {
                             new InjectedFault(kill.node(), PowerFault.POWER_OFF.name, kill.at(), null)));
         }
         return faults;
+    }
+
+    /** A supervisor can restart a node without a {@code restored} event, so other evidence counts too. */
+    private boolean hitsDeadNode(InjectedFault fault, InjectedFault previous) {
+        var statesBetween = statesOf(fault.node()).subMap(previous.at(), true, fault.at(), true);
+        return previous.endsProcess()
+                && !confirmed.contains(fault)
+                && !statesBetween.containsValue(Optional.empty())
+                && !signsOfLife.hasAny(fault.node(), previous.at(), fault.at());
     }
 
     /**

@@ -75,12 +75,12 @@ final class FaultReport implements Injector.Listener {
             default -> mode.lastingState.toString();
         };
         printResult(node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
-        String at = done.at().toString();
-        Boolean confirmed = isExternal ? done.isConfirmed() : null;
-        Boolean wasController = plan.activeController() < 0 ? null : plan.activeController() == node.id();
-        output.emit(
-                "fault",
-                new FaultEvent(node.id(), node.name(), mode.toString(), runtime.name(), at, confirmed, wasController));
+        var event = Output.ordered("node", node.id(), "name", node.name(), "mode", mode.toString());
+        event.putAll(
+                Output.ordered("runtime", runtime.name(), "at", done.at().toString(), "confirmed", done.isConfirmed()));
+        event.put("wasController", plan.activeController() < 0 ? null : plan.activeController() == node.id());
+        event.put("clusterId", plan.clusterId());
+        output.emit("fault", event);
         if (mode == FaultRequest.Mode.STOP && runtime instanceof Docker docker && docker.wasKilled(node)) {
             output.say(
                     "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
@@ -134,9 +134,6 @@ final class FaultReport implements Injector.Listener {
         }
         return Invocation.command("start-node", arguments);
     }
-
-    record FaultEvent(
-            int node, String name, String mode, String runtime, String at, Boolean confirmed, Boolean wasController) {}
 
     record RestoredEvent(int node, String name, String runtime, String at) {}
 }

@@ -5,7 +5,8 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 
 /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
-public record Plan(FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController) {
+public record Plan(
+        FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController, String clusterId) {
     boolean isRefused() {
         return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
     }

@@ -26,7 +26,7 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
             if (state.status() == QuorumStatus.FAILED) {
                 Effect failed =
                         Effect.unknown("the request for the quorum failed: " + observer.quorumError.getMessage());
-                return new Plan(fault, targets, List.of(failed), ImpactModel.NONE);
+                return new Plan(fault, targets, List.of(failed), ImpactModel.NONE, null);
             }
             return predict(fault, targets, state, observer.contact);
         } catch (Contact.Unreachable e) {
@@ -34,7 +34,11 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
                 throw e;
             }
             return new Plan(
-                    fault, targets, List.of(Effect.unknown("no broker responded within --timeout")), ImpactModel.NONE);
+                    fault,
+                    targets,
+                    List.of(Effect.unknown("no broker responded within --timeout")),
+                    ImpactModel.NONE,
+                    null);
         }
     }
 
@@ -90,7 +94,8 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
         } catch (ExecutionException e) {
             effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
         }
-        return new Plan(fault, targets, effects, before.controller());
+        return new Plan(
+                fault, targets, effects, before.controller(), contact.view().clusterId());
     }
 
     /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */

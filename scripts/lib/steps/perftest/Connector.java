@@ -42,6 +42,7 @@ public class Connector {
     /** A producer would report a missing topic only after max.block.ms. Returns the last topic's ID, if known. */
     public Optional<String> checkTopics(Clients clients, List<String> topics, LoadListener listener) throws Exception {
         try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
+            listener.onCluster(client.contact().view().clusterId());
             Optional<String> id = Optional.empty();
             for (String topic : topics) {
                 id = checkTopic(client.admin(), topic, listener);

@@ -17,6 +17,7 @@ public abstract class LoadEvents extends LoadWarnings {
     String runId;
 
     boolean recordsStalls;
+    private String clusterId;
 
     protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
         super(clients, commandConfig, messages);
@@ -28,6 +29,11 @@ public abstract class LoadEvents extends LoadWarnings {
     @Override
     public void onStart(String runId) {
         this.runId = runId;
+    }
+
+    @Override
+    public void onCluster(String id) {
+        clusterId = id;
     }
 
     @Override
@@ -54,6 +60,7 @@ public abstract class LoadEvents extends LoadWarnings {
         }
         fields.putAll(
                 Output.ordered("run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
+        fields.put("clusterId", clusterId);
         emit("perf-window", fields);
     }
 

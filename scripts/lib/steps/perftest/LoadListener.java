@@ -17,6 +17,8 @@ public interface LoadListener {
 
     default void onStart(String runId) {}
 
+    default void onCluster(String id) {}
+
     /** Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic. */
     default void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {}
 

@@ -5,10 +5,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
+import scripts.lib.core.observer.StallDiagnosis;
 
 /** Notices that records wait for a topic or for one of its partitions. See docs/reference/outages.md. */
 final class Stalls {
-    private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(200);
+    private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(StallDiagnosis.MIN_STALL_MS);
     private static final int WHOLE_TOPIC = -1;
     private static final long NEVER = Long.MAX_VALUE;
 

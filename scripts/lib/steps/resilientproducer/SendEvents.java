@@ -2,10 +2,10 @@ package scripts.lib.steps.resilientproducer;
 
 import scripts.lib.core.cli.EventSink;
 import scripts.lib.core.cli.OutputQueue;
+import scripts.lib.core.observer.StallDiagnosis;
 
 /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
 public class SendEvents implements SendListener {
-    private static final long MIN_STALL_MS = 1_000;
     private static final int MIN_STALL_RECORDS = 3;
 
     private final SendSettings settings;
@@ -29,10 +29,9 @@ public class SendEvents implements SendListener {
     }
 
     @Override
-    public void onStart(SendSettings.EffectiveSettings effective) {
-        sink.emit(
-                "producer",
-                new ProducerEvent("start", settings.identity().producerId(), settings.topic(), null, null, null));
+    public void onStart(SendSettings.EffectiveSettings effective, String clusterId) {
+        String id = settings.identity().producerId();
+        sink.emit("producer", new ProducerEvent("start", id, settings.topic(), null, null, null, clusterId));
     }
 
     @Override
@@ -62,12 +61,13 @@ public class SendEvents implements SendListener {
         }
     }
 
-    /** A gap becomes an event only if it is longer than the schedule explains. */
+    /** The whole topic's gap includes the time between two records, so it must exceed what the schedule explains. */
     @Override
     public void onGap(Gaps.Gap gap, Stall.Phase phase) {
         long ms = gap.length().toMillis();
-        if (ms >= MIN_STALL_MS
-                && ms >= MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond()) {
+        boolean isScheduled = gap.partition() == Gaps.Gap.WHOLE_TOPIC
+                && ms < MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond();
+        if (ms >= StallDiagnosis.MIN_STALL_MS && !isScheduled) {
             String from = gap.from().toString();
             sink.emit("stall", new StallEvent(settings.topic(), gap.partition(), from, ms, phase == Stall.Phase.ENDED));
         }
@@ -83,14 +83,20 @@ public class SendEvents implements SendListener {
         String id = settings.identity().producerId();
         sink.emit(
                 "producer",
-                new ProducerEvent("end", id, settings.topic(), s.acknowledged(), s.failed(), s.indeterminate()));
+                new ProducerEvent("end", id, settings.topic(), s.acknowledged(), s.failed(), s.indeterminate(), null));
 
         queue.awaitWritten();
     }
 
     // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
     record ProducerEvent(
-            String state, String producer, String topic, Long acknowledged, Long failed, Long indeterminate) {}
+            String state,
+            String producer,
+            String topic,
+            Long acknowledged,
+            Long failed,
+            Long indeterminate,
+            String clusterId) {}
 
     record AckEvent(
             long seq,

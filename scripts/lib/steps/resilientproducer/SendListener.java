@@ -10,7 +10,7 @@ import scripts.lib.core.os.EarlierResult;
 public interface SendListener {
     default void onLedgerKept(EarlierResult earlier) {}
 
-    default void onStart(SendSettings.EffectiveSettings effective) {}
+    default void onStart(SendSettings.EffectiveSettings effective, String clusterId) {}
 
     /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
     default void onResult(SendResult result) {}

@@ -102,8 +102,8 @@ final class SendReport extends SendEvents {
     }
 
     @Override
-    public void onStart(SendSettings.EffectiveSettings effective) {
-        super.onStart(effective);
+    public void onStart(SendSettings.EffectiveSettings effective, String clusterId) {
+        super.onStart(effective, clusterId);
         clients = new Clients(effective.properties(), clients.timeout(), clients.clusterName());
         maxDeliveryUs = MICROSECONDS.convert(ClientHints.maxDeliveryTime(effective.properties()));
         start = new Reading(0, System.nanoTime());

@@ -92,8 +92,9 @@ public class Sender {
         Thread monitor = new Thread(this::monitor, "ledger-writer");
         SendSummary summary;
         try {
-            connect();
-            listener.onStart(effective);
+            TopicStart start = TopicStart.fetch(clients, settings.topic());
+            connect(start);
+            listener.onStart(effective, start.clusterId());
             monitor.start();
             Daemons.start("client-watch", this::watchClients);
             sendAndClose();
@@ -351,8 +352,7 @@ public class Sender {
         }
     }
 
-    private void connect() throws Exception {
-        TopicStart start = TopicStart.fetch(clients, settings.topic());
+    private void connect(TopicStart start) throws Exception {
         partitions = start.offsets().size();
 
         // Each send() blocks only briefly, and is repeated until the record is too old.

@@ -18,7 +18,7 @@ import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Tells a check where to start reading. The ID reveals whether the topic has been recreated since. */
-record TopicStart(String id, List<Long> offsets) {
+record TopicStart(String id, List<Long> offsets, String clusterId) {
     /** An offline partition must not keep the producer from starting for all of --timeout. */
     private static final int OFFSETS_TIMEOUT_MS = 5_000;
 
@@ -40,7 +40,7 @@ record TopicStart(String id, List<Long> offsets) {
             for (TopicPartition partition : partitions) {
                 offsets.add(endOffset(ends, partition));
             }
-            return new TopicStart(id, offsets);
+            return new TopicStart(id, offsets, client.contact().view().clusterId());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AuthorizationException) {
                 throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + missingPermission(topic));

@@ -3,6 +3,7 @@ package scripts.lib.steps.watchisr;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
@@ -20,6 +21,7 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
     private final long startNanos = System.nanoTime();
     private List<Recovery> reportedRecoveries = List.of();
     private int changes;
+    Supplier<String> clusterId = () -> null;
 
     IsrReport(Output output, StatusArea screen) {
         super(output::emit);
@@ -52,6 +54,7 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
             event.put(
                     "partitionFaults",
                     findings.listed.stream().map(AffectedPartition::eventFields).toList());
+            event.put("clusterId", clusterId.get());
             event.put("reassignments", now.reassigned().size());
             event.put("recoveries", now.recoveries());
             event.put(

@@ -41,6 +41,7 @@ public final class Watcher {
     private final Supplier<Clients> connection;
     private final WatchSettings settings;
     private volatile Duration interval;
+    String clusterId;
 
     private Snapshot reported = Snapshot.EMPTY;
     private Snapshot reportedBefore = Snapshot.EMPTY;
@@ -142,6 +143,7 @@ public final class Watcher {
     private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
             throws InterruptedException {
         try (Poller poller = connect(deadlineNanos)) {
+            clusterId = poller.observer.contact.view().clusterId();
             poller.topicReader.skipsHealthyTopics = isSingleLook;
             if (isEndless) {
                 poller.observer.followNewCluster();

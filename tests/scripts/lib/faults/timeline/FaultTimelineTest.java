@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 
@@ -37,6 +39,25 @@ class FaultTimelineTest {
         assertEquals(List.of(), modesAt(9));
         assertEquals(List.of("kill", "pause"), modesAt(29));
         assertEquals(List.of("pause"), modesAt(30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unrelated, 15, 1", "restored, 15, 2", "voter-back, 15, 2", "voter-back, 10, 1", "voter-back, 25, 1"})
+    void aSecondKillCountsOnlyIfTheNodeHadReturned(String type, long second, int expectedFaults) {
+        add(10, "fault", 1, "kill");
+        add(20, "fault", 1, "kill");
+        add(second, type, 1, "");
+
+        assertEquals(expectedFaults, timeline.nodeFaults().size());
+    }
+
+    @Test
+    void aConfirmedKillCountsAlthoughNoEventShowsTheRestart() {
+        add(10, "fault", 1, "kill");
+        String time = Instant.ofEpochSecond(20).toString();
+        timeline.accept(new Event(Map.of("ts", time, "type", "fault", "node", 1, "mode", "kill", "confirmed", true)));
+
+        assertEquals(2, timeline.nodeFaults().size());
     }
 
     @Test

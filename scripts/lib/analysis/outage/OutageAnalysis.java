@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /** Finds, for each fault, the wait of each partition and the moments that divide it. */
@@ -32,6 +33,7 @@ public final class OutageAnalysis {
     private final List<List<InjectedFault>> faults;
     private final long lastSign;
     private final Looks looks;
+    private final Map<FaultTimeline.NodeTime, List<InjectedFault>> repeats;
 
     private OutageAnalysis(OutageStream stream) {
         moments = new OutageMoments(stream);
@@ -43,6 +45,7 @@ public final class OutageAnalysis {
                 ? lastLoadSign
                 : Math.max(stream.end(), lastLoadSign);
         looks = stream.looks;
+        repeats = stream.timeline.repeats();
         groups = stream.groups.keySet().stream()
                 .map(group -> new GroupAnalysis(group, stream, moments, causes))
                 .toList();
@@ -246,6 +249,9 @@ public final class OutageAnalysis {
             moments.noElection(fault, election).ifPresent(notes::add);
             for (OutageMoments.NoQuorum time : noQuorum) note("note.quorum", (time.to() - fault.at()) / 1e6);
             if (during != null) note("note.during", during);
+            repeats.getOrDefault(new FaultTimeline.NodeTime(fault.node(), fault.at()), List.of()).stream()
+                    .findFirst()
+                    .ifPresent(repeat -> note("note.repeated", (repeat.at() - fault.at()) / 1e6));
             noteProducer(gaps, felt);
             noteWatchers(inSync);
         }

@@ -108,15 +108,9 @@ public final class FaultTimeline {
      * as that power cut.
      */
     public List<InjectedFault> nodeFaults() {
-        List<InjectedFault> faults = new ArrayList<>();
-        Map<Integer, InjectedFault> latestByNode = new HashMap<>();
-        nodeFaults.stream().sorted(Comparator.comparingLong(InjectedFault::at)).forEach(fault -> {
-            InjectedFault previous = latestByNode.get(fault.node());
-            if (previous == null || !hitsDeadNode(fault, previous)) {
-                latestByNode.put(fault.node(), fault);
-                faults.add(fault);
-            }
-        });
+        List<InjectedFault> faults = new ArrayList<>(nodeFaults);
+        repeats().values().forEach(faults::removeAll);
+        faults.sort(Comparator.comparingLong(InjectedFault::at));
 
         for (NodeTime cut : powerCuts) {
             latest(faults, cut)
@@ -125,6 +119,22 @@ public final class FaultTimeline {
                             new InjectedFault(kill.node(), PowerFault.POWER_OFF.name, kill.at(), null)));
         }
         return faults;
+    }
+
+    /** Returns the faults that hit a dead node, by the fault that had killed that node. */
+    public Map<NodeTime, List<InjectedFault>> repeats() {
+        Map<NodeTime, List<InjectedFault>> repeats = new HashMap<>();
+        Map<Integer, InjectedFault> latestByNode = new HashMap<>();
+        nodeFaults.stream().sorted(Comparator.comparingLong(InjectedFault::at)).forEach(fault -> {
+            InjectedFault previous = latestByNode.get(fault.node());
+            if (previous != null && hitsDeadNode(fault, previous)) {
+                repeats.computeIfAbsent(new NodeTime(fault.node(), previous.at()), unused -> new ArrayList<>())
+                        .add(fault);
+            } else {
+                latestByNode.put(fault.node(), fault);
+            }
+        });
+        return repeats;
     }
 
     /** A supervisor can restart a node without a {@code restored} event, so other evidence counts too. */

@@ -253,11 +253,24 @@ class FaultCostsTest extends OutageEvents {
     /** Somebody started node 1 again without an event, as cluster up does. */
     @Test
     void aNodeThatWasKilledTwiceWasNotBroughtBackAfterTheSecondTime() throws Exception {
-        healthy().fault(1020, 1, "kill").fault(60_000, 1, "kill").restored(70_000, 1);
+        healthy()
+                .fault(1020, 1, "kill")
+                .fault(60_000, 1, "kill")
+                .with("confirmed", true)
+                .restored(70_000, 1);
         hiccup();
         List<Outage> outages = agreed();
         assertNull(outages.get(0).moments().restored());
         assertEquals(10_000.0, outages.get(1).since(outages.get(1).moments().restored()));
+    }
+
+    @Test
+    void aSecondKillOfADeadNodeIsOnlyARemark() throws Exception {
+        healthy().fault(1020, 1, "kill").fault(60_000, 1, "kill").restored(70_000, 1);
+        hiccup();
+        List<Outage> outages = agreed();
+        assertEquals(1, outages.size());
+        assertTrue(outages.get(0).hasRemark("note.repeated"));
     }
 
     @Test

@@ -118,6 +118,7 @@ function showNew(loaded) {
   patch(byId('top'), el('div', { id: 'top' }, ...parsed(loaded.top ?? '')));
   storyPlaces().forEach((place, i) => views[i] && place.replaceWith(views[i].places.story));
   prepare();
+  assignNodeColours();
   if (data.runs.length !== views.length) {
     build();
     return;

@@ -4,18 +4,21 @@ const [DOWN, SILENT, UP] = [0, 1, 2];
 const NO_LEADER = -1;
 const NOT_KNOWN = -2;
 const MOST_NODES = 12;
+/** More lanes than this occur only in damaged events. */
+const MAX_LANES = 100;
 /** How links are, as LinkTimelines.java numbers it; above these they are whole. */
 const [CUT, SLOW] = [0, 1];
 
 /** @param {Run} run */
 function nodesOf(run) {
-  const ids = [
-    ...Object.keys(run.nodes).map(Number),
-    ...run.faults.map(fault => fault.node),
-    ...run.controller.node.filter(node => node >= 0),
-  ];
-  return inOrder(unique(ids)).slice(0, MOST_NODES);
+  // Every node with a fault and every active controller needs its lane, so the limit applies only to the others.
+  const needed = unique([...run.faults.map(fault => fault.node), ...run.controller.node.filter(node => node >= 0)]);
+  const ids = unique([...needed, ...inOrder(Object.keys(run.nodes).map(Number))]);
+  return inOrder(ids.slice(0, Math.max(MOST_NODES, Math.min(needed.length, MAX_LANES))));
 }
+
+/** Returns the nodes that led a partition. They may have no lane. @param {Run} run */
+const leadingNodes = run => inOrder(unique(run.partitions.flatMap(({ leader }) => leader)).filter(id => id >= 0));
 
 /**
  * Returns times and states of a node: as seen, and where nothing was seen, as it was done.

@@ -95,6 +95,7 @@ function legend() {
 function build() {
   readColours();
   prepare();
+  assignNodeColours();
   fillWords();
   document.body.classList.toggle('wide', hasSeveralRuns());
   span = linkedSpan() ?? opening();

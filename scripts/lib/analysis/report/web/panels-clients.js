@@ -144,7 +144,7 @@ function windowSteps(windows, columns) {
 const measured = latenciesMs => latenciesMs.map(value => value || null);
 
 /** @type {(i: number) => string} */
-const partColour = i => nodeColour(i + 2);
+const partColour = i => ownerColour(i + 1);
 
 /** @type {Panel} */
 const loadPanel = {

@@ -10,6 +10,7 @@ const nodesPanel = {
   data: run => [[0, run.end], [null, null]],
   series: () => [{}],
   y: run => [-.5, nodesOf(run).length - .5],
+  rows: nodesOf,
 
   axis(run) {
     const ids = nodesOf(run);

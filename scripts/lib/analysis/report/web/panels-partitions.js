@@ -33,6 +33,7 @@ const panelOfRows = (rowsOf, drawPartition) => ({
   data: run => [[0, run.end], [null, null]],
   series: () => [{}],
   y: run => [-.5, rowsOf(run).length - .5],
+  rows: run => rowsOf(run).map(row => typeof row === 'string' ? '' : row.p),
 
   axis(run) {
     const rows = rowsOf(run);
@@ -106,7 +107,7 @@ const partitionsPanel = {
     const isOld = run.partitions.some(partition => leadersOf(run, partition).some(led => oldParts(run, led).length));
     const isUnknown = run.partitions.some(partition => leadersOf(run, partition).some(led => led.leader === NOT_KNOWN));
     return [
-      ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), translate('web.partitions.led-by', id)]),
+      ...leadingNodes(run).map(id => [nodeColour(id), translate('web.partitions.led-by', id)]),
       ...(isUnknown ? [[C.soft + '47', translate('web.partitions.leader-unknown')]] : []),
       ...(isOld ? [[asHatching(C.soft), translate('web.partitions.last-leader')]] : []),
       ...(anyLedBy(NO_LEADER) ? [[C.bad, translate('web.isr.offline')]] : []),

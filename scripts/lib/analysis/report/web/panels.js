@@ -17,8 +17,19 @@ function readColours() {
 /** Returns the colour of a node or member by its place among all. @param {number} place */
 const ownerColour = place => C.owners[Math.max(0, place) % C.owners.length];
 
+/** Maps each node's ID to the place of its colour. @type {Map<number, number>} */
+const nodePlaces = new Map();
+
+/** A small ID has the same colour in every report. The other nodes get the colours that are left. */
+function assignNodeColours() {
+  const ids = inOrder(unique(data.runs.flatMap(run => [...nodesOf(run), ...leadingNodes(run)])));
+  const freePlaces = [...Array(MOST_NODES).keys()].filter(place => !ids.includes(place + 1));
+  nodePlaces.clear();
+  ids.forEach((id, i) => nodePlaces.set(id, id >= 1 && id <= MOST_NODES ? id - 1 : freePlaces.shift() ?? i));
+}
+
 /** Returns a node's colour, the same in all runs. @param {number} id */
-const nodeColour = id => ownerColour(inOrder(unique(data.runs.flatMap(nodesOf))).indexOf(id));
+const nodeColour = id => ownerColour(nodePlaces.get(id) ?? 0);
 
 /** Returns what can be read on a colour. @param {string} colour */
 function inkOn(colour) {

@@ -39,7 +39,7 @@ class Timeline {
   layout(run) {
     const shown = Object.entries(PANELS).filter(([, panel]) => panel.has(run));
     return JSON.stringify(shown.map(([kind, panel]) =>
-      [kind, panel.height(run), panel.series(run).length, panel.scale?.(), panel.unit?.(run)]));
+      [kind, panel.height(run), panel.series(run).length, panel.scale?.(), panel.unit?.(run), panel.rows?.(run)]));
   }
 
   /** @param {Run} run */

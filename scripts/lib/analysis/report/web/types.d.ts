@@ -363,6 +363,8 @@ interface Panel {
   /** When there is something to see, if that is not always. */
   times?(run: Run): Span;
   height(run: Run): number;
+  /** Identifies the labels of the rows. The plot is rebuilt if they change. */
+  rows?(run: Run): (string | number)[];
   /** Room above the plot, and between it and its times. */
   top?: number;
   below?: number;

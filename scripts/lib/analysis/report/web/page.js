@@ -161,6 +161,13 @@ function unfold(isPrinted) {
   more.open = isPrinted || more.dataset.was === 'true';
 }
 
+/** @param {boolean} isPrinted */
+function layOutForPrint(isPrinted) {
+  isPrinting = isPrinted;
+  unfold(isPrinted);
+  resize();
+}
+
 function resize() {
   views.forEach(view => view.resize());
   resizeCurve();
@@ -184,8 +191,8 @@ function followWindow() {
     }
   });
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
-  addEventListener('beforeprint', () => unfold(true)); // later, the pages are counted already
-  addEventListener('afterprint', () => unfold(false));
+  addEventListener('beforeprint', () => layOutForPrint(true)); // later, the pages are counted already
+  addEventListener('afterprint', () => layOutForPrint(false));
   matchMedia('print').addEventListener('change', () => {
     redraw();
     resize();

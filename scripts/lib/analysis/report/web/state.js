@@ -19,5 +19,7 @@ let views = [];
 let span = [0, 1];
 /** The time under the cursor, or null. @type {number | null} */
 let hovered = null;
+/** The ruler can't stay in view on paper, so each panel then gets its own time axis. */
+let isPrinting = false;
 /** Colours, as the style has them. */
 let C = /** @type {Colours} */ ({});

@@ -21,6 +21,7 @@ const TIME_STEPS = [
 ];
 const COUNT_STEPS = [1, 10, 100, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8].flatMap(e => [e, 2 * e, 5 * e]);
 const SHORTEST_SPAN = .05;
+const HEIGHT_WITHOUT_TIMES = 6;
 
 class Timeline {
   /** @type {DrawnPanel[]} */
@@ -74,13 +75,18 @@ class Timeline {
     return Math.max(240, this.root.clientWidth);
   }
 
+  /** @param {Panel} panel */
+  size(panel) {
+    const printedAxis = isPrinting && !panel.hasTimes ? HEIGHT_OF_X_AXIS - HEIGHT_WITHOUT_TIMES : 0;
+    return { width: this.width(), height: panel.height(this.run) + printedAxis };
+  }
+
   // ---- How a panel is plotted ----
 
   /** @type {(panel: Panel) => uPlot.Options} */
   options(panel) {
     return {
-      width: this.width(),
-      height: panel.height(this.run),
+      ...this.size(panel),
       padding: [panel.top || 6, 12, 0, 0],
       legend: { show: false },
       cursor: this.cursor(),
@@ -121,15 +127,17 @@ class Timeline {
 
   /** @type {(panel: Panel) => uPlot.Axis} */
   timeAxis({ hasTimes, below = 0 }) {
-    const common = axis(hasTimes ? HEIGHT_OF_X_AXIS + below : 6);
+    const showsTimes = () => hasTimes || isPrinting;
+    const common = axis(HEIGHT_OF_X_AXIS);
     return {
       ...common,
+      size: () => showsTimes() ? HEIGHT_OF_X_AXIS + below : HEIGHT_WITHOUT_TIMES,
       grid: { dash: [2, 4], ...common.grid },
       ticks: { ...common.ticks, show: hasTimes && !below },
       gap: 3 + below,
       space: 64,
       incrs: TIME_STEPS,
-      values: (plot, splits, axis, space, step) => splits.map(t => hasTimes ? rel(t, step) : null),
+      values: (plot, splits, axis, space, step) => splits.map(t => showsTimes() ? rel(t, step) : null),
     };
   }
 
@@ -237,7 +245,7 @@ class Timeline {
   }
 
   resize() {
-    this.plots.forEach(({ u, panel }) => u.setSize({ width: this.width(), height: panel.height(this.run) }));
+    this.plots.forEach(({ u, panel }) => u.setSize(this.size(panel)));
   }
 }
 

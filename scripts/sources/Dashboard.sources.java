@@ -10,6 +10,7 @@
 //SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/analysis/report/ReportServer.java
 //SOURCES ../lib/analysis/report/RunInputs.java
+//SOURCES ../lib/analysis/report/RunNames.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
 //SOURCES ../lib/core/cli/EventSink.java

@@ -32,5 +32,6 @@
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/LinkEvent.java
+//SOURCES ../lib/core/events/NodeEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/util/Await.java

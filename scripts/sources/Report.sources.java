@@ -5,6 +5,7 @@
 //SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/analysis/report/ReportServer.java
 //SOURCES ../lib/analysis/report/RunInputs.java
+//SOURCES ../lib/analysis/report/RunNames.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/events/PageEvent.java
 //SOURCES ../lib/core/os/TcpSockets.java

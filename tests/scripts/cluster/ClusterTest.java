@@ -53,9 +53,9 @@ class ClusterTest {
                                     NodeSpec.name(id) + " +" + id + " +\\d+ +up +" + NodeSpec.clientPort(id) + " .*")),
                     status.out());
         assertEquals(
-                List.of("up", "up", "up"),
+                List.of("up fast", "up fast", "up fast"),
                 cluster(TestCluster.DATA, "status", "--json").events().stream()
-                        .map(e -> e.get("state"))
+                        .map(e -> e.get("state") + " " + e.get("timeouts"))
                         .toList());
     }
 

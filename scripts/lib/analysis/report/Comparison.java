@@ -41,12 +41,30 @@ final class Comparison {
             return translator.translate("compare.differ", translator.list(differences));
         }
 
+        List<String> withoutTimeouts = runsWithUnknownTimeouts();
+        if (!withoutTimeouts.isEmpty()) {
+            return translator.translate("compare.timeouts-unknown", translator.list(withoutTimeouts));
+        }
+
         boolean areAllKnown =
                 names.stream().noneMatch(name -> settingValues(name).contains(unknownValue))
                         && runs.stream()
                                 .allMatch(run -> run.topicSettings().isPresent()
                                         && brokerSettings(run).isPresent());
         return areAllKnown ? translator.translate("compare.same") : translator.translate("compare.same-as-known");
+    }
+
+    /** The broker settings include the timeouts, so the result is empty if every run has recorded those settings. */
+    private List<String> runsWithUnknownTimeouts() {
+        if (runs.stream().allMatch(run -> brokerSettings(run).isPresent())) {
+            return List.of();
+        }
+
+        String timeouts = translator.translate("setting.timeouts");
+        return runs.stream()
+                .filter(run -> settingValue(run, timeouts).equals(unknownValue))
+                .map(RunSummary::name)
+                .toList();
     }
 
     /** Returns a sentence with the values of the broker settings that differ. They are too many for the headline. */

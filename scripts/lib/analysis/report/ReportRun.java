@@ -33,7 +33,9 @@ import scripts.lib.core.util.Notices;
 public final class ReportRun implements Consumer<Map<String, Object>> {
     private static final long LATENCY_INTERVAL_NANOS = 2_000_000_000L;
 
-    public final String name;
+    /** {@link RunNames} replaces the name if another run on the page has the same one. */
+    public String name;
+
     final Set<Path> files = new LinkedHashSet<>();
     /** Which of them have histograms. */
     private final Set<Path> latencyFiles = new LinkedHashSet<>();

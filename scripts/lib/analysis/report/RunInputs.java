@@ -35,6 +35,7 @@ public final class RunInputs {
         }
         RunInputs opened = new RunInputs(reading);
         for (String input : inputs.isEmpty() ? List.of(STDIN) : inputs) opened.add(input);
+        RunNames.makeDistinct(opened.runs);
         return opened.runs;
     }
 

@@ -76,6 +76,8 @@ final class RunModel {
     Optional<OwnPage> ownPage = Optional.empty();
     /** What the lab says that it was done with; empty for what is no lab's. */
     Map<String, Object> setup = Map.of();
+    /** The timeouts in the node events. There are several if the cluster was restarted with other ones. */
+    final Set<String> timeouts = new TreeSet<>();
     /** The broker settings that differ from Kafka's defaults. */
     Map<String, String> brokerSettings = Map.of();
     /** The settings that the lab's topics override. This is empty if the run didn't record them. */
@@ -282,6 +284,9 @@ final class RunModel {
                 nodes.computeIfAbsent(node, n -> new StateChanges<>(Liveness::ordinal))
                         .add(event.time(), liveness);
             }
+        }
+        if (event.value("timeouts") instanceof String && timeouts.size() < MANY) {
+            timeouts.add(event.text("timeouts"));
         }
     }
 

@@ -26,7 +26,7 @@ record RunSetting(String name, String value, String description) {
         String scenario =
                 setup.text("scenario", verdictFile.map(VerdictFile::scenario).orElse(""));
         String kafkaVersion = setup.text("kafka", "");
-        String timeouts = setup.text("timeouts", "");
+        String timeouts = setup.text("timeouts", String.join(", ", run.timeouts));
         String acks = run.producerAcks(verdictFile);
         String minIsr = setup.text("minInSync", "");
 

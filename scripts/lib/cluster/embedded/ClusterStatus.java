@@ -75,7 +75,7 @@ public final class ClusterStatus {
     private List<String> report(LocalNode node, Optional<ProcessHandle> process, String state) throws IOException {
         Long pid = process.map(ProcessHandle::pid).orElse(null);
         String fault = node.fault().map(f -> String.valueOf(f.get("mode"))).orElse(null);
-        session.emit(NodeEvent.ofProcess(node.id, node.name, state, pid, node.port, fault));
+        session.emit(cluster.withTimeouts(NodeEvent.ofProcess(node.id, node.name, state, pid, node.port, fault)));
         String since = process.flatMap(p -> p.info().startInstant())
                 .map(start -> start.truncatedTo(ChronoUnit.SECONDS).toString())
                 .orElse("-");

@@ -85,8 +85,8 @@ public final class EmbeddedCluster {
             cluster.requireWhole();
             boolean newData = !cluster.hasData();
             int ranBefore = newData ? startNew(asked) : startOld();
-            session.emit(
-                    NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "up"));
+            List<Integer> ids = cluster.nodes().stream().map(n -> n.id).toList();
+            session.emit(cluster.withTimeouts(NodeEvent.ofCluster(ids, "up")));
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             return new Up(ranBefore == cluster.nodes().size(), ranBefore > 0, newData, took);
         } catch (ClosedByInterruptException e) { // Ctrl-C while a file was being written

@@ -21,6 +21,7 @@ import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.LabCluster;
+import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 
@@ -284,6 +285,11 @@ public final class LocalCluster {
                 .map(node -> node.read().get("timeouts"))
                 .flatMap(noted -> Arrays.stream(Timeouts.values()).filter(each -> ("" + each).equals(noted)))
                 .findFirst();
+    }
+
+    /** Adds the timeouts to an event, if any node is running. */
+    NodeEvent withTimeouts(NodeEvent event) {
+        return event.withTimeouts(runningTimeouts().map(Timeouts::toString).orElse(null));
     }
 
     /** Has a script's clients connect to it, as its administrator: variables may name another cluster. */

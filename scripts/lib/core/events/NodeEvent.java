@@ -10,6 +10,7 @@ import java.util.List;
  * @param fault the mode of the fault that is active on the node, or null
  * @param roles the node's {@code process.roles}, which only {@link #ofRuntime} sets; it is empty if the
  *     runtime doesn't know the roles
+ * @param timeouts the {@code --timeouts} of a running embedded cluster, or null
  */
 public record NodeEvent(
         Object node,
@@ -20,20 +21,25 @@ public record NodeEvent(
         Integer port,
         String fault,
         String roles,
-        String runtime) {
+        String runtime,
+        String timeouts) {
     /** Describes all nodes of a cluster that was started or stopped. */
     public static NodeEvent ofCluster(List<Integer> nodes, String state) {
-        return new NodeEvent(nodes, null, state, null, null, null, null, null, null);
+        return new NodeEvent(nodes, null, state, null, null, null, null, null, null, null);
     }
 
     /** Describes a node of the embedded cluster. The process ID and the fault may be null. */
     public static NodeEvent ofProcess(int node, String name, String state, Long pid, int port, String fault) {
-        return new NodeEvent(node, name, state, pid, null, port, fault, null, null);
+        return new NodeEvent(node, name, state, pid, null, port, fault, null, null, null);
     }
 
     /** Describes a node as the embedded, Docker or external runtime lists it. */
     public static NodeEvent ofRuntime(
             int node, String name, String state, String host, int port, String roles, String runtime) {
-        return new NodeEvent(node, name, state, null, host, port, null, roles, runtime);
+        return new NodeEvent(node, name, state, null, host, port, null, roles, runtime, null);
+    }
+
+    public NodeEvent withTimeouts(String chosen) {
+        return new NodeEvent(node, name, state, pid, host, port, fault, roles, runtime, chosen);
     }
 }

@@ -15,7 +15,8 @@ const percentileAt = place => 100 - 10 ** (2 - place);
 
 /** @type {(runs: Run[]) => DrawnCurve[]} */
 function curvesOf(runs) {
-  return runs.flatMap((run, i) => Object.entries(run.curves).map(([tag, curve]) => {
+  /** @type {DrawnCurve[]} */
+  const curves = runs.flatMap((run, i) => Object.entries(run.curves).map(([tag, curve]) => {
     const { name, colour } = Object.hasOwn(CURVES, tag) ? CURVES[tag] : { name: tag, colour: OTHER_COLOUR };
     return {
       curve,
@@ -25,6 +26,9 @@ function curvesOf(runs) {
       colour: () => C.lines[colour],
     };
   }));
+
+  // A dashed line can distinguish only two runs.
+  return runs.length > 2 ? curves.map((curve, i) => ({ ...curve, colour: () => ownerColour(i) })) : curves;
 }
 
 function drawCurve() {

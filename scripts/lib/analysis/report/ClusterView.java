@@ -30,7 +30,9 @@ public final class ClusterView {
     private static final Duration FRESH = Duration.ofSeconds(3);
 
     private final Map<Integer, Target> targets = new TreeMap<>();
-    private final Map<String, Integer> leaders = new HashMap<>();
+    /** The last known leaders, by topic and partition. */
+    private final Map<String, Map<Integer, Integer>> leaders = new HashMap<>();
+
     private String runtime;
     private TopicDetails topicDetails = TopicDetails.UNKNOWN;
     private Object metadata;
@@ -61,11 +63,12 @@ public final class ClusterView {
         }
 
         seen.topics().forEach((topic, partitions) -> {
+            Map<Integer, Integer> known = leaders.computeIfAbsent(topic, unused -> new HashMap<>());
             for (TopicPartitionInfo partition : partitions) {
                 int id = partition.partition();
                 int leader =
                         partition.leader() == null ? -1 : partition.leader().id();
-                if (!Objects.equals(leaders.put(topic + "-" + id, leader), leader)) {
+                if (!Objects.equals(known.put(id, leader), leader)) {
                     List<Integer> isr = ClusterNodes.ids(partition.isr());
                     List<Integer> replicas = ClusterNodes.ids(partition.replicas());
                     changes.add(Cli.newEvent(
@@ -74,6 +77,15 @@ public final class ClusterView {
             }
         });
         return changes;
+    }
+
+    /** Returns the topics that had leaders and no longer exist. Each deletion is returned only once. */
+    Set<String> takeDeletedTopics(Snapshot seen) {
+        Set<String> deleted = leaders.keySet().stream()
+                .filter(topic -> seen.alive() && !seen.topics().containsKey(topic))
+                .collect(Collectors.toSet());
+        leaders.keySet().removeAll(deleted);
+        return deleted;
     }
 
     /** Returns the cluster as the page gets it. */

@@ -1,9 +1,11 @@
 package scripts.lib.analysis.report;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import scripts.lib.cluster.health.TopicDetails;
 import scripts.lib.core.connection.Clients;
@@ -18,6 +20,9 @@ public final class LiveCluster {
     private static final int TOPIC_TIMEOUT_MS = 5_000;
     private static final long TOPIC_POLL_INTERVAL_MS = 2_000;
     private static final long REPUBLISH_INTERVAL_NANOS = 1_000_000_000L;
+
+    /** If no snapshot follows for this long, the watch has failed or hangs. A large cluster gets more time. */
+    private static final Duration MAX_SNAPSHOT_AGE = Duration.ofSeconds(10);
 
     private final ReportRun run;
     private final ClusterView view = new ClusterView();
@@ -71,7 +76,8 @@ public final class LiveCluster {
 
         Map<String, Object> timestampedState = new LinkedHashMap<>(state);
         timestampedState.put("asOf", snapshot.ts());
-        run.cluster(timestampedState);
+        Duration lifetime = MAX_SNAPSHOT_AGE.plus(snapshot.watched().pause());
+        run.cluster(timestampedState, Instant.parse(snapshot.ts()).plus(lifetime));
     }
 
     /** Removes the cluster from the dashboard, because its last known state would soon be out of date. */
@@ -79,8 +85,12 @@ public final class LiveCluster {
         run.cluster(null);
     }
 
-    /** Adds an event to the run for each partition whose leader has changed. */
+    /** Adds an event to the run for each partition whose leader has changed, and hides the deleted topics. */
     public void recordLeaderChanges(Snapshot snapshot) {
+        Set<String> deleted = view.takeDeletedTopics(snapshot);
+        if (!deleted.isEmpty()) {
+            run.hideTopics(deleted);
+        }
         view.leaderChanges(snapshot).forEach(run);
     }
 

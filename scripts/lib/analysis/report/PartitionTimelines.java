@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongToDoubleFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Who led each partition, and when it waited, as far as the stream says so. */
@@ -35,6 +37,8 @@ final class PartitionTimelines {
         private long lastSentUs;
         /** From when on the stream has each change of the leader. */
         private long watchedSince = Long.MAX_VALUE;
+        /** When the topic was found to be deleted, or 0. A later leader belongs to a new topic with that name. */
+        private long deletedUs;
 
         private Timeline(TopicPartition partition) {
             this.partition = partition;
@@ -54,6 +58,13 @@ final class PartitionTimelines {
         void watchedLeader(long leader, long time) {
             watchedSince = Math.min(watchedSince, time);
             ledBy(leader, time);
+            if (time >= deletedUs) {
+                deletedUs = 0;
+            }
+        }
+
+        private boolean exists() {
+            return deletedUs == 0;
         }
 
         LongestGaps gaps() {
@@ -67,14 +78,28 @@ final class PartitionTimelines {
         return Optional.ofNullable(timelines.get(partition));
     }
 
+    /** Keeps the history of the deleted topics, because a broker that lags may omit a topic that still exists. */
+    void hide(Set<String> deletedTopics, long timeUs) {
+        for (Timeline timeline : timelines.values()) {
+            if (deletedTopics.contains(timeline.partition.topic())) {
+                timeline.ledBy(NOT_KNOWN, timeUs);
+                timeline.deletedUs = timeUs;
+            }
+        }
+    }
+
+    private Stream<Timeline> existing() {
+        return timelines.values().stream().filter(Timeline::exists);
+    }
+
     /** Returns the number of partitions that have acknowledged any record. */
     long countWritten() {
-        return timelines.values().stream().filter(timeline -> timeline.acks > 0).count();
+        return existing().filter(timeline -> timeline.acks > 0).count();
     }
 
     /** Returns the number of partitions that have acknowledged a record that was sent after the given time. */
     long countWrittenSince(long timeUs) {
-        return timelines.values().stream()
+        return existing()
                 .filter(timeline -> timeline.acks > 0 && timeline.lastSentUs > timeUs)
                 .count();
     }
@@ -88,13 +113,11 @@ final class PartitionTimelines {
                 .thenComparing(timeline -> timeline.gaps.size() == 0)
                 .thenComparing(timeline -> -timeline.leaders.size())
                 .thenComparing(BY_NAME);
-        List<Timeline> drawn = timelines.values().stream()
-                .sorted(byInterest)
-                .limit(DRAWN)
-                .sorted(BY_NAME)
-                .toList();
-        if (drawn.size() < timelines.size()) {
-            summedUp.add(ReportTranslator.Text.of("note.partition-limit", timelines.size(), drawn.size()));
+        List<Timeline> drawn =
+                existing().sorted(byInterest).limit(DRAWN).sorted(BY_NAME).toList();
+        long count = existing().count();
+        if (drawn.size() < count) {
+            summedUp.add(ReportTranslator.Text.of("note.partition-limit", count, drawn.size()));
         }
         return drawn.stream()
                 .map(timeline -> forPage(timeline, replicas, seconds))

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,6 +65,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     private long foreignLines;
     private String firstDamage = "";
     private Map<String, Object> cluster;
+    private Instant clusterExpiry = Instant.MAX;
     private long clusterUpdates;
     private long latencyBytes;
     private long latencyReadAt;
@@ -126,7 +128,11 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
         // A run can also end without new input, when its next step doesn't start in time.
         boolean hasEnded = RunProgress.ofFollowedRun(model, followedVerdict) == RunProgress.ENDED;
-        return 2 * input + (hasEnded ? 1 : 0);
+        return 4 * input + (hasEnded ? 2 : 0) + (hasClusterExpired() ? 1 : 0);
+    }
+
+    private boolean hasClusterExpired() {
+        return cluster != null && Instant.now().isAfter(clusterExpiry);
     }
 
     /** Sets the number of steps that the lab plans to run, which the dashboard shows next to the current step. */
@@ -172,7 +178,13 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     }
 
     private PageData.OnPage forPage(Optional<VerdictFile> verdictFile, RunProgress progress, ReportTranslator words) {
-        PageData.Source source = new PageData.Source(name, notes, damage(), latency, cluster, verdictFile, progress);
+        Map<String, Object> state = cluster;
+        if (hasClusterExpired()) {
+            state = new LinkedHashMap<>(cluster);
+            state.put("expired", true);
+        }
+
+        PageData.Source source = new PageData.Source(name, notes, damage(), latency, state, verdictFile, progress);
         return new PageData(model, source, words).make();
     }
 
@@ -364,9 +376,21 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
      *
      * @param state null: nobody watches it any more
      */
-    public synchronized void cluster(Map<String, Object> state) {
+    public void cluster(Map<String, Object> state) {
+        cluster(state, Instant.MAX);
+    }
+
+    /** Takes a state that the page marks as out of date unless another one replaces it before the expiry. */
+    synchronized void cluster(Map<String, Object> state, Instant expiry) {
         cluster = state;
+        clusterExpiry = expiry;
         clusterUpdates++;
         if (state != null) model.include(Math.max(model.to, System.currentTimeMillis() * 1000));
+    }
+
+    /** Removes deleted topics from the timeline. A topic returns if it gets a leader again. */
+    synchronized void hideTopics(Set<String> deleted) {
+        model.partitions.hide(deleted, System.currentTimeMillis() * 1000);
+        clusterUpdates++;
     }
 }

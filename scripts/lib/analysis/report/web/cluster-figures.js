@@ -1,6 +1,6 @@
 // Shows the figures at the top of the dashboard: the brokers, the active controller, the partitions and the replicas.
 
-/** Updates the figures. They are all out of date once the page has lost its server. */
+/** Updates the figures. They are all out of date once no updates arrive. */
 function showClusterFigures() {
   const run = data.runs[0];
   if (!run.cluster) {
@@ -9,7 +9,7 @@ function showClusterFigures() {
   }
 
   const { brokersOnline, brokers, controller, leaderless, outdated, total } = run.cluster.overview;
-  const isDisconnected = Date.now() - heardAt > CONNECTION_TIMEOUT_MS;
+  const isDisconnected = hasLostContact(run);
   const isControllerDown = controller >= 0 && !isResponsive(run, controller);
   const isMetadataOld = isDisconnected || outdated;
 

@@ -39,16 +39,31 @@ function showLiveStatus() {
 }
 
 /**
- * Good news counts only while it is current.
+ * Returns true if the page has lost its server, or if the server's watch of the cluster has stopped.
+ * @type {(run: Run) => boolean}
+ */
+const hasLostContact = run => Date.now() - heardAt > CONNECTION_TIMEOUT_MS || Boolean(run.cluster?.expired);
+
+/**
+ * Good news counts only while it is current. Bad news stays, with a warning unless it explains the stale data itself.
  * @param {Run} run
  * @param {LiveStatus} status
  * @returns {LiveStatus}
  */
 function unlessOutdated(run, status) {
-  const isOutdated = Date.now() - heardAt > CONNECTION_TIMEOUT_MS || run.cluster?.overview.outdated;
-  return isOutdated && status.severity === 'pass'
-    ? { severity: 'incomplete', headline: translate('web.live.outdated'), details: status.details }
-    : status;
+  const overview = run.cluster?.overview;
+  if (!hasLostContact(run) && !overview?.outdated) {
+    return status;
+  }
+
+  const warning = translate('web.live.outdated');
+  if (status.severity === 'pass') {
+    return { severity: 'incomplete', headline: warning, details: status.details };
+  }
+
+  const isExplained = !hasLostContact(run) && overview
+    && (overview.leaderless || overview.brokersOnline < overview.brokers);
+  return isExplained ? status : { ...status, headline: status.headline + ' ' + warning };
 }
 
 /**

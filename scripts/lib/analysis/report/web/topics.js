@@ -42,7 +42,7 @@ function showTopics() {
   const limit = Math.max(MAX_TOPIC_ROWS, unhealthy.length);
   const rows = matches.slice(0, limit).flatMap(topicRows);
   const notes = [
-    overview.outdated ? translate('web.topics.last-known') : '',
+    overview.outdated || data.runs[0].cluster?.expired ? translate('web.topics.last-known') : '',
     matches.length > limit ? translate('web.topics.limit', limit, matches.length) : '',
   ];
   patch(byId('topic-list'), el('div', { id: 'topic-list' },

@@ -292,6 +292,8 @@ interface ClusterState {
   frozenSince: string | null;
   frozenBefore: boolean;
   asOf: string;
+  /** This is set if the server has stopped receiving the cluster's state. */
+  expired?: true;
   overview: ClusterOverview;
 }
 

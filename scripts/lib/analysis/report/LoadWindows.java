@@ -19,6 +19,9 @@ final class LoadWindows {
     /** A stall leaves at least this share of an interval for its records, so that jitter can't cause a spike. */
     private static final double MIN_ACTIVE_SHARE = 0.1;
 
+    /** An event that is written this late doesn't leave a hole before its interval. */
+    private static final long MAX_EVENT_DELAY_US = 1_000_000;
+
     private static final int MAX_OPEN_TESTS = 100;
 
     private record Window(LoadInterval interval, LoadChart.Latency latency, boolean isWarmup) {}
@@ -40,6 +43,10 @@ final class LoadWindows {
         stalls.computeIfAbsent(run, unused -> new TreeMap<>()).put(from, to);
     }
 
+    boolean hasStalls() {
+        return !stalls.isEmpty();
+    }
+
     int warmupIntervals() {
         return (int) windows.stream().filter(Window::isWarmup).distinct().count();
     }
@@ -49,7 +56,7 @@ final class LoadWindows {
         return windows.stream().anyMatch(window -> window.interval.recordsStalls());
     }
 
-    /** Returns the steps of each load test. Within a test, each step starts where the previous one ends. */
+    /** Returns the steps of each load test. A step starts where the previous one ends, unless events are missing. */
     List<List<LoadChart.Step>> tests() {
         List<List<LoadChart.Step>> tests = new ArrayList<>();
         Map<String, List<LoadChart.Step>> testsByRun = new HashMap<>();
@@ -68,7 +75,7 @@ final class LoadWindows {
             List<LoadChart.Step> test = interval.run().isEmpty()
                     ? guessTest(interval, tests).orElseGet(ArrayList::new)
                     : testsByRun.computeIfAbsent(interval.run(), unused -> new ArrayList<>());
-            long from = test.isEmpty() ? interval.from() : endOf(test);
+            long from = test.isEmpty() || followsMissingEvents(interval, test) ? interval.from() : endOf(test);
             if (from < interval.to()) {
                 if (test.isEmpty()) {
                     tests.add(test);
@@ -85,6 +92,11 @@ final class LoadWindows {
         return tests.subList(Math.max(0, tests.size() - MAX_OPEN_TESTS), tests.size()).stream()
                 .filter(test -> Math.abs(endOf(test) - interval.from()) <= tolerance)
                 .min(Comparator.comparingLong(test -> Math.abs(endOf(test) - interval.from())));
+    }
+
+    private static boolean followsMissingEvents(LoadInterval interval, List<LoadChart.Step> test) {
+        long toleratedUs = Math.max(MAX_EVENT_DELAY_US, (interval.to() - interval.from()) / 2);
+        return !interval.run().isEmpty() && interval.from() - endOf(test) > toleratedUs;
     }
 
     private static long endOf(List<LoadChart.Step> test) {

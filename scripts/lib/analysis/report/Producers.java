@@ -48,6 +48,10 @@ final class Producers {
         producer.lastAck = Math.max(producer.lastAck, event.time());
     }
 
+    int count() {
+        return producers.size();
+    }
+
     /** Takes the begin or the end of a producer. */
     void changed(Event event) {
         boolean begins = event.text("state").equals("start");

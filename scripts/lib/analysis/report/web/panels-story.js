@@ -11,6 +11,9 @@ const PHASES_HEIGHT_PX = 22;
 /** The catch-up burst after a stall would flatten the rest of the chart, so peaks this far above the median are cut. */
 const MAX_PEAK_TO_MEDIAN_RATIO = 3;
 
+/** The writes of a bin are spread over at least this time, so that the edge of a stall can't cause a spike. */
+const MIN_ACTIVE_SECONDS = .1;
+
 /** A wait is labeled as affecting all writes if no write was acknowledged for more than this share of it. */
 const FULL_STALL_SHARE = .8;
 
@@ -33,6 +36,9 @@ function storyShowsConsumers({ waits, faults, memberFaults, records, acks }) {
 /** @type {(run: Run) => Bins} */
 const storyBins = run => storyShowsConsumers(run) ? run.processed : run.rate;
 
+/** @type {(run: Run) => uPlot.AlignedData} */
+const storyRates = run => storyShowsConsumers(run) ? dense(run.processed) : ratesAroundStalls(run);
+
 /** @type {(wait: Wait) => Span} */
 const waitSpan = ({ phases }) => [phases[0].x[0], last(phases).x[1]];
 
@@ -48,9 +54,9 @@ const storyPanel = {
   hasTimes: true,
   has: run => run.acks > 0 || run.records > 0,
   height: () => STORY_TOP_PX + STORY_PLOT_HEIGHT_PX + PHASES_HEIGHT_PX + HEIGHT_OF_X_AXIS,
-  data: run => dense(storyBins(run)),
+  data: storyRates,
   series: () => [stepLine('', () => C.lines[0], { fill: () => C.lines[0] + '26' })],
-  y: run => [0, rateAxisMaximum(storyBins(run))],
+  y: run => [0, rateAxisMaximum(run)],
 
   under(pen, run) {
     for (const wait of nonOverlappingWaits(run)) {
@@ -87,6 +93,41 @@ const storyPanel = {
 };
 
 /**
+ * A long run has wide bins, which would average a stall away. The rate is therefore zero during each stall, and a bin's
+ * writes are spread over its remaining time.
+ * @param {Run} run
+ * @returns {uPlot.AlignedData}
+ */
+function ratesAroundStalls({ rate: bins, gaps, gapsStopAllAcks }) {
+  const [times, rates] = dense(bins);
+  if (bins.width <= 1 || !gapsStopAllAcks) {
+    return [times, rates];
+  }
+
+  const stalls = joinedSpans(gaps);
+
+  /** @type {[t: number, rate: number][]} */
+  const steps = [];
+  for (let i = 0; i + 1 < times.length; i++) {
+    const parts = without(stalls, times[i], times[i + 1]);
+    const activeSeconds = parts.reduce((sum, [from, to]) => sum + to - from, 0);
+    const rate = (rates[i] ?? 0) * bins.width / Math.max(activeSeconds, MIN_ACTIVE_SECONDS);
+    for (const [from, to] of parts) {
+      if (steps.length && last(steps)[0] === from) {
+        steps.pop();
+      }
+      steps.push([from, rate], [to, 0]);
+    }
+  }
+
+  // The end of the data isn't a stall.
+  if (steps.length) {
+    last(steps)[1] = steps[steps.length - 2][1];
+  }
+  return [steps.map(([t]) => t), steps.map(([, rate]) => rate)];
+}
+
+/**
  * @param {Run} run
  * @returns {string}
  */
@@ -99,13 +140,14 @@ function storySubtitle({ lostRecords, waits }) {
 
 /**
  * Chooses the top of the y axis so that the typical rate remains readable.
- * @param {Bins} bins
+ * @param {Run} run
  * @returns {number}
  */
-function rateAxisMaximum({ n: counts, width }) {
+function rateAxisMaximum(run) {
+  const { n: counts, width } = storyBins(run);
   const rates = inOrder(counts.map(count => count / width));
   const median = rates[Math.floor(rates.length / 2)] ?? 1;
-  const peak = last(rates) ?? 1;
+  const peak = max(Array.from(storyRates(run)[1], rate => rate ?? 0)) || 1;
   return peak > MAX_PEAK_TO_MEDIAN_RATIO * median ? 2 * median : 1.25 * peak;
 }
 

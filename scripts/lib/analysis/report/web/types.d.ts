@@ -43,6 +43,8 @@ interface Run {
   waiting: [since: number, usual: number][];
   acks: number;
   lastAck: number | null;
+  /** This is false if the gaps come from several writers, because one may have continued while another stalled. */
+  gapsStopAllAcks: boolean;
   /** Live, when the page last heard of more acknowledgements, as Date.now() has it. */
   grewAt?: number;
   /** Whether the newest data has more than what was there before it, however long ago that was asked for. */

@@ -217,7 +217,7 @@ const PHASE_HEADS = [
 function phaseTable(run) {
   const rows = run.outages.flatMap(({ name, gap }) => gap ? [cardRow(PHASE_HEADS.map(([text]) => text), 2, [
     name,
-    gap.topic + '-' + gap.partition,
+    gap.partition < 0 ? NO_VALUE : gap.topic + '-' + gap.partition,
     ...PHASES.map(phase => ms(gap[phase + 'Ms'])),
     ms(gap.ms),
   ])] : []);

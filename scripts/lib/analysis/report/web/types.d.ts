@@ -43,6 +43,8 @@ interface Run {
   waiting: [since: number, usual: number][];
   acks: number;
   lastAck: number | null;
+  /** This is false if the gaps come from several writers, because one may have continued while another stalled. */
+  gapsStopAllAcks: boolean;
   /** Live, when the page last heard of more acknowledgements, as Date.now() has it. */
   grewAt?: number;
   /** Whether the newest data has more than what was there before it, however long ago that was asked for. */
@@ -292,6 +294,8 @@ interface ClusterState {
   frozenSince: string | null;
   frozenBefore: boolean;
   asOf: string;
+  /** This is set if the server has stopped receiving the cluster's state. */
+  expired?: true;
   overview: ClusterOverview;
 }
 
@@ -363,6 +367,8 @@ interface Panel {
   /** When there is something to see, if that is not always. */
   times?(run: Run): Span;
   height(run: Run): number;
+  /** Identifies the labels of the rows. The plot is rebuilt if they change. */
+  rows?(run: Run): (string | number)[];
   /** Room above the plot, and between it and its times. */
   top?: number;
   below?: number;

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 018d2593
+// The formatter notices an edit by this checksum: 05a68787
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -1874,6 +1874,11 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns true if the node's port has failed, or if the others have fenced it, replaced it, or miss it. */
         static boolean showsEffectOn(int node, ClusterState before, ClusterState now) {
+            if (before.portOf(node) == PortState.CLOSED && !before.running().contains(node)) {
+                // The node was dead already, and its fencing is the effect of an earlier fault.
+                return false;
+            }
+
             boolean hasResponded = before.portOf(node) == PortState.RESPONDS;
             if ((hasResponded && now.portOf(node).hasFailed())
                     || (isUnfenced(node, before) && !isUnfenced(node, now))) {
@@ -2916,6 +2921,10 @@ public class KillNode implements Callable<Integer> {
             }
             round.clear();
             return judge();
+        }
+
+        public String clusterId() {
+            return seen.cluster.clusterId();
         }
 
         /** Returns the nodes that have closed a connection since the previous call. */
@@ -4047,7 +4056,7 @@ public class KillNode implements Callable<Integer> {
         /** Whether a new cluster on the same ports may replace a stopped cluster. A wait never allows that. */
         public boolean followsNewCluster;
 
-        private NodeView cluster;
+        public NodeView cluster;
         private long firstLeaderTimeMs;
 
         /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */

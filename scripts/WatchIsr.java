@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3439eaa0
+// The formatter notices an edit by this checksum: 440cee7c
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -153,7 +153,7 @@ public class WatchIsr implements Callable<Integer> {
                 this::currentClients, new WatchSettings(topics, internal, interval, until != null && !once));
 
         IsrReport report = new IsrReport(output, output.json || once ? StatusArea.none() : StatusArea.on(output.out));
-        report.clusterId = () -> watcher.clusterId;
+        report.clusterId = () -> watcher.clusterId.get();
         Snapshot last;
         try (report) {
             if (once) {
@@ -808,7 +808,7 @@ public class WatchIsr implements Callable<Integer> {
         private final Supplier<Clients> connection;
         private final WatchSettings settings;
         private volatile Duration interval;
-        String clusterId;
+        Supplier<String> clusterId = () -> null;
 
         private Snapshot reported = Snapshot.EMPTY;
         private Snapshot reportedBefore = Snapshot.EMPTY;
@@ -913,7 +913,7 @@ public class WatchIsr implements Callable<Integer> {
         private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
                 throws InterruptedException {
             try (Poller poller = connect(deadlineNanos)) {
-                clusterId = poller.observer.contact.view().clusterId();
+                clusterId = poller.observer::clusterId;
                 poller.topicReader.skipsHealthyTopics = isSingleLook;
                 if (isEndless) {
                     poller.observer.followNewCluster();
@@ -2379,6 +2379,10 @@ public class WatchIsr implements Callable<Integer> {
             return judge();
         }
 
+        public String clusterId() {
+            return seen.cluster.clusterId();
+        }
+
         /** Judges the results that have arrived, without sending anything. */
         public ClusterState judge() {
             // A slow bootstrap server may have responded only now.
@@ -3422,7 +3426,7 @@ public class WatchIsr implements Callable<Integer> {
         /** Whether a new cluster on the same ports may replace a stopped cluster. A wait never allows that. */
         public boolean followsNewCluster;
 
-        private NodeView cluster;
+        public NodeView cluster;
         private long firstLeaderTimeMs;
 
         /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */

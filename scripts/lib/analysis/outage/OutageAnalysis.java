@@ -102,7 +102,10 @@ public final class OutageAnalysis {
                 longestMicros / 1e3,
                 waits.wasAlwaysWriting(step.get(0).at(), until),
                 keptController,
-                step.stream().flatMap(fault -> fault.followers().stream()).allMatch(moments::isDedicatedController));
+                step.stream().flatMap(fault -> fault.followers().stream()).allMatch(moments::isDedicatedController),
+                (moments.lastSeenOutOfSync(step.get(step.size() - 1))
+                                - step.get(0).at())
+                        / 1e3);
     }
 
     /** Returns the waits that no fault explains, the longest first. */

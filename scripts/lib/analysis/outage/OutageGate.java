@@ -99,15 +99,22 @@ public final class OutageGate {
                                 Outage.Note.LED_BY,
                                 "The events don't show that every partition had a live leader again.")
                         : Range.exactly(0);
-            case IN_SYNC ->
-                !proof.hitOnlyControllers()
-                        ? ofMoment(
-                                outage,
-                                moments.inSync(),
-                                Outage.Note.IN_SYNC_BY,
-                                "The events don't show that the replicas left an ISR and rejoined it.")
-                        : Range.exactly(0);
+            case IN_SYNC -> proof.hitOnlyControllers() ? Range.exactly(0) : ofInSync(outage, proof);
         };
+    }
+
+    private static Range ofInSync(Outage outage, Proof proof) {
+        Instant inSync = outage.moments().inSync();
+        if (inSync == null && proof.outOfSyncMs() > 0) {
+            String reason = "Replicas were still missing after " + seconds(proof.outOfSyncMs())
+                    + ", and no event shows that they rejoined.";
+            return new Range(proof.outOfSyncMs(), UNKNOWN, reason);
+        }
+        return ofMoment(
+                outage,
+                inSync,
+                Outage.Note.IN_SYNC_BY,
+                "The events don't show that the replicas left an ISR and rejoined it.");
     }
 
     private static Range ofWrites(Outage outage, Proof proof, double ms) {

@@ -512,6 +512,21 @@ final class OutageMoments {
         return leaders.isEmpty() ? inSyncByIsrs(fault, until) : inSyncByLeaders(fault, until);
     }
 
+    /** Returns the last time before the next fault at which a watcher missed the nodes, or the fault's own time. */
+    long lastSeenOutOfSync(InjectedFault fault) {
+        long until = beforeNext(fault.at());
+        Stream<Long> byIsrs = TimeIndex.after(isrs, fault.at(), OutageStream.Isr::at).stream()
+                .takeWhile(seen -> seen.at() < until)
+                .filter(seen -> seen.underReplicated() > 0 && !seen.brokers().isEmpty())
+                .filter(seen -> !seen.brokers().containsAll(fault.followers()))
+                .map(OutageStream.Isr::at);
+        Stream<Long> byLeaders = TimeIndex.after(leaderChanges, fault.at(), OutageStream.Leader::at).stream()
+                .takeWhile(seen -> seen.at() < until)
+                .filter(seen -> seen.lacks(fault))
+                .map(OutageStream.Leader::at);
+        return Stream.concat(byIsrs, byLeaders).reduce(fault.at(), Math::max);
+    }
+
     private Long inSyncByIsrs(InjectedFault fault, long until) {
         int partitionsWhenLeft = 0;
         for (OutageStream.Isr seen : TimeIndex.after(isrs, fault.at(), OutageStream.Isr::at)) {
@@ -531,9 +546,7 @@ final class OutageMoments {
     }
 
     private Long inSyncByLeaders(InjectedFault fault, long until) {
-        Predicate<OutageStream.Leader> isOut = state -> fault.followers().stream()
-                .anyMatch(
-                        node -> state.replicas().contains(node) && !state.isr().contains(node));
+        Predicate<OutageStream.Leader> isOut = state -> state.lacks(fault);
         Set<TopicPartition> out = new HashSet<>();
         leaders.values()
                 .forEach(states ->

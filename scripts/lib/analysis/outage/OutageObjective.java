@@ -40,7 +40,7 @@ public record OutageObjective(String text, Figure figure, Duration limit) {
 
             String names = Stream.of(Figure.values()).map(Figure::toString).collect(Collectors.joining(", "));
             throw new TypeConversionException(
-                    "'" + given + "' is not an objective such as stall=5s. The figures are " + names);
+                    "'" + given + "' is not an objective with a unit, such as stall=5s. The figures are " + names);
         }
     }
 }

@@ -46,6 +46,12 @@ public final class OutageStream {
             return node == other || isr.contains(other);
         }
 
+        /** Returns true if a replica on one of the fault's nodes is missing from the ISR. */
+        boolean lacks(InjectedFault fault) {
+            return fault.followers().stream()
+                    .anyMatch(follower -> replicas.contains(follower) && !isr.contains(follower));
+        }
+
         /**
          * Returns true if the fault can stall the partition. That is the case if one of its replicas is unavailable,
          * can't reach the active controller, or can't fetch from the leader.

@@ -13,8 +13,6 @@ record KeyFigure(String value, String heading) {
     /** This count selects the general plural form in English and in Russian. */
     private static final long MANY = 5;
 
-    private static final long MIN_COMPLETED_STALL_US = 1_000_000;
-
     /** Returns the run's record count followed by its longest stall. Figures that don't apply are omitted. */
     static List<KeyFigure> of(RunModel run, ReportTranslator translator) {
         List<KeyFigure> figures = new ArrayList<>();
@@ -47,7 +45,7 @@ record KeyFigure(String value, String heading) {
                 run.gaps.inOrder().mapToLong(LongestGaps.Gap::length).max().orElse(0);
         long longestUs = Math.max(longestCompletedUs, run.producers.silence(run.to));
 
-        boolean isReported = longestCompletedUs >= MIN_COMPLETED_STALL_US || longestUs >= run.leastGap() * 1e6;
+        boolean isReported = longestCompletedUs > 0 || longestUs >= run.leastGap() * 1e6;
         return isReported
                 ? translator.duration(longestUs / 1e6)
                 : translator.translate("web.figure.under", run.leastGap());

@@ -43,10 +43,6 @@ final class LoadWindows {
         stalls.computeIfAbsent(run, unused -> new TreeMap<>()).put(from, to);
     }
 
-    boolean hasStalls() {
-        return !stalls.isEmpty();
-    }
-
     int warmupIntervals() {
         return (int) windows.stream().filter(Window::isWarmup).distinct().count();
     }

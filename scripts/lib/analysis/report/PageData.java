@@ -206,7 +206,7 @@ public final class PageData {
 
     private void gapsAndPartitions() {
         page.put("gaps", run.gaps.forPage(run::seconds));
-        page.put("gapsStopAllAcks", run.producers.count() <= 1 && !run.windows.hasStalls());
+        page.put("gapsStopAllAcks", run.producers.count() <= 1 && !run.hasLoadStalls);
         page.put("leastGap", run.leastGap());
         if (run.gaps.leftOut() > 0) {
             long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;

@@ -14,7 +14,9 @@ import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.events.Event;
 
-/** Collects what a run's verdict depends on besides its checks: the objectives, and the records that no check saw. */
+/**
+ * Collects what a run's verdict depends on besides its checks: the objectives, unchecked records and mixed clusters.
+ */
 final class PipelineResults {
     private static final int MAX_OBJECTIVES = 20;
     private static final int MAX_WRITERS = 10_000;
@@ -27,6 +29,14 @@ final class PipelineResults {
     private final Map<Writer, Long> acknowledged = new HashMap<>();
     private final Set<Writer> checked = new HashSet<>();
     private final Map<Long, Long> loadRecordsByTime = new HashMap<>();
+    private final Set<String> clusterIds = new HashSet<>();
+
+    /** Two are enough to show that the events don't belong together. */
+    void addCluster(String id) {
+        if (clusterIds.size() < 2) {
+            clusterIds.add(id);
+        }
+    }
 
     void addObjective(Event event) {
         Severity known = event.denies("met") ? Severity.FAIL : Severity.PASS;
@@ -67,6 +77,9 @@ final class PipelineResults {
         long unchecked = isLab || result.checks().isEmpty() ? 0 : countUnchecked(result);
         if (unchecked > 0) {
             lines.add(new StatusLine(Severity.INCOMPLETE, translator.translate("check.not-all-checked", unchecked)));
+        }
+        if (!isLab && clusterIds.size() > 1) {
+            lines.add(0, new StatusLine(Severity.INCOMPLETE, translator.translate("check.several-clusters")));
         }
         lines.sort(Comparator.comparing(StatusLine::severity));
         return lines;

@@ -59,6 +59,7 @@ final class RunModel {
     final LinkTimelines links = new LinkTimelines();
     final FaultTimeline timeline = new FaultTimeline();
     long marksLeftOut;
+    boolean hasLoadStalls;
     final List<Step> steps = new ArrayList<>();
     /** The number of steps that the lab plans to run, or 0 if it is unknown. */
     int plannedSteps;
@@ -169,6 +170,8 @@ final class RunModel {
         long time = plausible(event.time());
         handlers.getOrDefault(event.type(), this::resultOrUnknown).accept(event);
         costs.accept(event);
+        timeline.signsOfLife.accept(event);
+        event.clusterId().ifPresent(pipeline::addCluster);
         powerCuts.accept(event);
         events++;
         include(time);
@@ -216,6 +219,7 @@ final class RunModel {
         long ended = began + Math.round(event.number("ms") * 1000);
         if (event.whole("partition", -1) < 0) {
             gaps.add(began, ended);
+            hasLoadStalls |= event.text("source", "").equals("perf");
             if (event.has("run")) {
                 windows.addStall(event.text("run"), began, ended);
             }

@@ -121,6 +121,7 @@ public record FaultWindow(int node, String mode, long at, long until) {
                 return;
             }
 
+            timeline.signsOfLife.accept(event);
             switch (event.type()) {
                 case "fault", "restored", "link" -> timeline.accept(event);
                 case "isr" -> {

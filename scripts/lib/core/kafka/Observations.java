@@ -67,7 +67,7 @@ public final class Observations {
     /** Whether a new cluster on the same ports may replace a stopped cluster. A wait never allows that. */
     public boolean followsNewCluster;
 
-    private NodeView cluster;
+    public NodeView cluster;
     private long firstLeaderTimeMs;
 
     /** The first view comes from a bootstrap server, which took this long to connect, authenticate and respond. */

@@ -202,6 +202,10 @@ public final class ClusterObserver implements AutoCloseable {
         return judge();
     }
 
+    public String clusterId() {
+        return seen.cluster.clusterId();
+    }
+
     /** See {@link Observations#offsetOf}. */
     public long offsetOf(Node broker) {
         return seen.offsetOf(broker.id());

@@ -29,6 +29,9 @@ public final class FaultTimeline {
     /** Outside the lab, machines that fail within this time of each other belong to the same fault. */
     private static final long SIMULTANEOUS_MICROS = 1_000_000;
 
+    /** These runtimes refuse to inject a fault into a dead node. */
+    private static final Set<String> LOCAL_RUNTIMES = Set.of("embedded", "docker");
+
     /** Records when something happened to a node. */
     public record NodeTime(int node, long at) {}
 
@@ -41,7 +44,7 @@ public final class FaultTimeline {
     /** The faults that are known to have hit a running node. */
     private final Set<InjectedFault> confirmed = new HashSet<>();
 
-    private final SignsOfLife signsOfLife = new SignsOfLife();
+    public final SignsOfLife signsOfLife = new SignsOfLife();
 
     /** Maps each node to its state changes by time. An empty value means that the node was restored. */
     private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
@@ -57,7 +60,8 @@ public final class FaultTimeline {
                 InjectedFault fault = onNode(event, event.text("mode", ""));
                 nodeFaults.add(fault);
                 changeState(fault);
-                if (Boolean.TRUE.equals(event.value("confirmed"))) {
+                if (Boolean.TRUE.equals(event.value("confirmed"))
+                        || LOCAL_RUNTIMES.contains(event.text("runtime", ""))) {
                     confirmed.add(fault);
                 }
             }

@@ -11,12 +11,13 @@ import java.util.TreeSet;
 import scripts.lib.core.events.Event;
 
 /** Remembers the seconds in which a watcher saw that a node was running. */
-final class SignsOfLife {
+public final class SignsOfLife {
     private static final Set<String> RUNNING_STATES = Set.of("answers", "running", "up");
 
     private final Map<Integer, NavigableSet<Long>> secondsByNode = new HashMap<>();
 
-    void accept(Event event) {
+    /** Events of unrelated types are ignored. */
+    public void accept(Event event) {
         List<?> nodes = switch (event.type()) {
             case "voter-back" -> List.of(event.id("node"));
             case "node" -> RUNNING_STATES.contains(event.text("state", "")) ? nodesOf(event) : List.of();

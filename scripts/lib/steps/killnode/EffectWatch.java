@@ -61,6 +61,11 @@ final class EffectWatch implements AutoCloseable {
 
     /** Returns true if the node's port has failed, or if the others have fenced it, replaced it, or miss it. */
     static boolean showsEffectOn(int node, ClusterState before, ClusterState now) {
+        if (before.portOf(node) == PortState.CLOSED && !before.running().contains(node)) {
+            // The node was dead already, and its fencing is the effect of an earlier fault.
+            return false;
+        }
+
         boolean hasResponded = before.portOf(node) == PortState.RESPONDS;
         if ((hasResponded && now.portOf(node).hasFailed()) || (isUnfenced(node, before) && !isUnfenced(node, now))) {
             return true;

@@ -114,7 +114,7 @@ public class WatchIsrCommand implements Callable<Integer> {
                 this::currentClients, new WatchSettings(topics, internal, interval, until != null && !once));
 
         IsrReport report = new IsrReport(output, output.json || once ? StatusArea.none() : StatusArea.on(output.out));
-        report.clusterId = () -> watcher.clusterId;
+        report.clusterId = () -> watcher.clusterId.get();
         Snapshot last;
         try (report) {
             if (once) {

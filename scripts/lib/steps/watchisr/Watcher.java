@@ -41,7 +41,7 @@ public final class Watcher {
     private final Supplier<Clients> connection;
     private final WatchSettings settings;
     private volatile Duration interval;
-    String clusterId;
+    Supplier<String> clusterId = () -> null;
 
     private Snapshot reported = Snapshot.EMPTY;
     private Snapshot reportedBefore = Snapshot.EMPTY;
@@ -143,7 +143,7 @@ public final class Watcher {
     private Snapshot poll(long deadlineNanos, Listener listener, BiFunction<Snapshot, Boolean, Next> decision)
             throws InterruptedException {
         try (Poller poller = connect(deadlineNanos)) {
-            clusterId = poller.observer.contact.view().clusterId();
+            clusterId = poller.observer::clusterId;
             poller.topicReader.skipsHealthyTopics = isSingleLook;
             if (isEndless) {
                 poller.observer.followNewCluster();

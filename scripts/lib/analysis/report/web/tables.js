@@ -155,7 +155,7 @@ function inSyncCell(run, outage) {
 /** @param {Run} run @param {FaultCost} outage */
 const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withoutAck(run, outage));
 
-const LEAST_REPORTED_GAP_MS = 1000;
+const LEAST_REPORTED_GAP_MS = 200;
 
 /** Says why no partition had to be waited for, or that it still is. @param {Run} run @param {FaultCost} outage */
 function withoutAck(run, outage) {

@@ -84,4 +84,13 @@ class OutageGateTest {
 
         assertEquals(expected, judge("in-sync=70s"));
     }
+
+    @ParameterizedTest
+    @CsvSource({"in-sync=10s, 1, FAIL", "in-sync=12s, 1, INCOMPLETE", "in-sync=10s, 2, INCOMPLETE"})
+    void aNodeThatNeverRejoinsMissesTheSloOnceAWatcherHasShownThat(String objective, int liveBroker, Result expected) {
+        add(1, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 0);
+        add(21, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 6, "brokers", List.of(liveBroker));
+
+        assertEquals(expected, judge(objective));
+    }
 }

@@ -37,4 +37,13 @@ class PipelineResultsTest {
 
         assertVerdict("incomplete", "500 acknowledged records", run);
     }
+
+    @Test
+    void theEventsOfTwoClustersAreInconclusive() throws Exception {
+        PlantedRun run = new PlantedRun().delivery("pass", 5, 0);
+        run.event(1, "watch-leaders", "controller", "controller", 1, "epoch", 1, "clusterId", "a");
+        run.event(2, "watch-leaders", "controller", "controller", 2, "epoch", 1, "clusterId", "b");
+
+        assertVerdict("incomplete", "several clusters", run);
+    }
 }

@@ -235,7 +235,7 @@ class ReportHeaderTest {
     void showsWorstFiveOfFortyFaults() throws Exception {
         PlantedRun run = new PlantedRun();
         for (int i = 0; i < 40; i++) {
-            run.fault(10 + 5 * i, 1, "kill");
+            run.fault(10 + 5 * i, 1, "kill").with("confirmed", true);
             run.outage(10 + 5 * i, 1, "kill", "leadMs", i % 8 == 3 ? 3_000 + i : 1_000);
         }
         String header = headerText(run);
@@ -275,6 +275,14 @@ class ReportHeaderTest {
                     new PlantedRun().experiment("classic", "rate", rate).ack(0, 1, 1);
             assertLongestGap("under " + (rate == 1 ? 3 : 1) + " s", run);
         }
+    }
+
+    @Test
+    void showsAStallOfLessThanASecond() throws Exception {
+        PlantedRun run =
+                new PlantedRun().experiment("classic", "rate", 100).ack(0, 1, 1).stall(-1, 1, 1.4);
+
+        assertLongestGap("0.40 s", run.ack(0, 1, 1.4));
     }
 
     private void assertLongestGap(String expected, PlantedRun run) throws Exception {

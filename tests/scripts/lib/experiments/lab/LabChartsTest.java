@@ -209,7 +209,7 @@ public class LabChartsTest {
         for (int fault = 0; fault < 70; fault++) {
             double at = 100 + fault * 100;
             for (int i = 0; i < 90; i++) run.ack(0, at - 90 + i - 0.004, at - 90 + i);
-            run.fault(at - 0.5, fault % 3 + 1, "kill").ack(0, at - 0.5, at + 1 + fault * 0.05);
+            run.fault(at - 0.5, fault % 3 + 1, "kill").with("confirmed", true).ack(0, at - 0.5, at + 1 + fault * 0.05);
         }
         String markdown = charts(run.lines(), EN);
         List<List<String>> charts = blocks(markdown);

@@ -51,13 +51,15 @@ class FaultTimelineTest {
         assertEquals(expectedFaults, timeline.nodeFaults().size());
     }
 
-    @Test
-    void aConfirmedKillCountsAlthoughNoEventShowsTheRestart() {
+    @ParameterizedTest
+    @CsvSource({"hooks, true, 2", "hooks, false, 1", "embedded, false, 2"})
+    void aKillOfARunningNodeCountsAlthoughNoEventShowsTheRestart(String runtime, boolean isConfirmed, int expected) {
         add(10, "fault", 1, "kill");
         String time = Instant.ofEpochSecond(20).toString();
-        timeline.accept(new Event(Map.of("ts", time, "type", "fault", "node", 1, "mode", "kill", "confirmed", true)));
+        timeline.accept(new Event(Map.of(
+                "ts", time, "type", "fault", "node", 1, "mode", "kill", "runtime", runtime, "confirmed", isConfirmed)));
 
-        assertEquals(2, timeline.nodeFaults().size());
+        assertEquals(expected, timeline.nodeFaults().size());
     }
 
     @Test

@@ -48,6 +48,7 @@ class KillEffectTest {
         "RESPONDS, false, RESPONDS, true, true",
         "RESPONDS, false, RESPONDS, false, false",
         "RESPONDS, false, REJECTS, false, false",
+        "CLOSED, false, CLOSED, true, false",
         "CLOSED, true, CLOSED, true, false"
     })
     void onlyANewFailureOfABrokerCounts(

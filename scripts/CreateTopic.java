@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 88028fad
+// The formatter notices an edit by this checksum: 22ad009a
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -44,7 +44,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -1144,6 +1144,8 @@ public class CreateTopic implements Callable<Integer> {
 
     /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
+        private static final int SETTINGS_TIMEOUT_MS = 3_000;
+
         /** The view at each address that has responded. Late responses are added too. */
         public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
@@ -1162,6 +1164,50 @@ public class CreateTopic implements Callable<Integer> {
                 var ids = views.keySet().stream()
                         .map(at -> at + " has the ID " + views.get(at).clusterId());
                 throw new Ambiguous(this, ids.collect(joining(", ")));
+            }
+        }
+
+        /** Separate quorums can share a cluster ID, but they have no broker in common. */
+        void requireOneQuorum(Clients clients, NodeView view) throws InterruptedException {
+            for (NodeView other : views.values()) {
+                boolean areListed = view.isApacheKafka()
+                        && !view.isController()
+                        && !view.nodes().isEmpty()
+                        && !other.nodes().isEmpty();
+                if (areListed
+                        && Collections.disjoint(view.nodes(), other.nodes())
+                        && !shareBroker(clients, view, other)) {
+                    throw new Ambiguous(this, "they share an ID, but each has its own quorum and its own brokers");
+                }
+            }
+        }
+
+        /**
+         * Two listeners show one broker at different addresses. Only its settings tell that from a copy of the broker.
+         */
+        private static boolean shareBroker(Clients clients, NodeView view, NodeView other) throws InterruptedException {
+            for (Node broker : view.nodes()) {
+                for (Node namesake : other.nodes()) {
+                    if (broker.id() == namesake.id()) {
+                        List<String> own = listenersOf(clients, broker);
+                        List<String> theirs = listenersOf(clients, namesake);
+                        return own.isEmpty() || theirs.isEmpty() || own.equals(theirs);
+                    }
+                }
+            }
+            return false;
+        }
+
+        private static List<String> listenersOf(Clients clients, Node broker) throws InterruptedException {
+            try (NodeClient client = new NodeClient(clients, broker)) {
+                return client
+                        .describeSettings(List.of("listeners", "advertised.listeners"), SETTINGS_TIMEOUT_MS)
+                        .stream()
+                        .flatMap(result -> result.configs().stream())
+                        .map(setting -> String.valueOf(setting.value()))
+                        .toList();
+            } catch (NodeClient.Failure e) {
+                return List.of();
             }
         }
     }
@@ -1561,6 +1607,7 @@ public class CreateTopic implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    choice.requireOneQuorum(clients, chosen.view);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -2606,6 +2653,19 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the metadata without any topics. */
         public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
             return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        }
+
+        /** Reads some settings of this client's broker. */
+        public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(
+                List<String> names, int timeoutMs) throws Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(node.idString())
+                    .setConfigurationKeys(names);
+            var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+            return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
+                    .data()
+                    .results();
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 05a68787
+// The formatter notices an edit by this checksum: d76c6b1a
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -104,7 +104,7 @@ import picocli.CommandLine.TypeConversionException;
                     + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
                     + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
             "",
-            "start-node restores nodes after any of these faults, and waits until they respond."
+            "start-node restores nodes after any of these faults, and waits until they have rejoined the cluster."
         },
         customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
 public class KillNode implements Callable<Integer> {
@@ -149,7 +149,7 @@ public class KillNode implements Callable<Integer> {
     @Option(names = "--restore", description = "Restore the nodes instead of injecting a fault, as start-node does.")
     boolean restore;
 
-    @Option(names = "--no-wait", description = "Don't wait for the restored nodes to respond.")
+    @Option(names = "--no-wait", description = "Don't wait for the restored nodes.")
     boolean noWait;
 
     @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
@@ -202,9 +202,8 @@ public class KillNode implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
-        Duration effectTimeout = lasting == null
-                ? FaultRequest.EFFECT_TIMEOUT
-                : Collections.min(List.of(lasting, FaultRequest.EFFECT_TIMEOUT));
+        Duration effectTimeout =
+                lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
         FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
@@ -214,7 +213,9 @@ public class KillNode implements Callable<Integer> {
             plan.describeDryRun().forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
-            report.printImpact(injector.inject(fault, report));
+            Injector.Injection injection = injector.inject(fault, report);
+            report.printImpact(injection);
+            requireEffect(injection);
         } else {
             injectForAWhile(injector, fault, report);
         }
@@ -230,8 +231,9 @@ public class KillNode implements Callable<Integer> {
             throw new Exit(USAGE, "--for needs --start-command to restart the node.");
         }
 
+        Injector.Injection injection;
         try {
-            Injector.Injection injection = injector.inject(fault, report);
+            injection = injector.inject(fault, report);
             report.printImpact(injection);
 
             // The wait for evidence must not prolong the fault.
@@ -242,7 +244,20 @@ public class KillNode implements Callable<Integer> {
             injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
-        injector.awaitResponses(noWait ? List.of() : injector.affected());
+        injector.awaitRejoining(noWait ? List.of() : injector.affected());
+        requireEffect(injection);
+    }
+
+    private static void requireEffect(Injector.Injection injection) {
+        for (Injector.Done done : injection.done()) {
+            if (!done.isConfirmed()) {
+                throw new Exit(
+                        MISSED,
+                        "Nothing shows that the kill command has affected "
+                                + done.node().label()
+                                + ". Check the command. If it takes effect later, increase --timeout and any --for.");
+            }
+        }
     }
 
     private void restoreNodes(Injector injector, List<Target> nodes, FaultReport report) throws Exception {
@@ -259,7 +274,7 @@ public class KillNode implements Callable<Integer> {
         } else {
             injector.restore(failed, report);
             try {
-                injector.awaitResponses(noWait ? List.of() : nodes);
+                injector.awaitRejoining(noWait ? List.of() : nodes);
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }
@@ -364,6 +379,35 @@ public class KillNode implements Callable<Integer> {
             } catch (Exception e) {
                 Exit exit = Failures.toExit(e, clients.clusterName());
                 return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
+            }
+        }
+
+        /**
+         * Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow.
+         */
+        void awaitRejoining(List<Target> nodes) throws Exception {
+            awaitResponses(nodes);
+            if (nodes.isEmpty()) {
+                return;
+            }
+
+            try (ClusterObserver observer = ClusterObserver.open(
+                    clientsFor(runtime.kind() == RuntimeKind.EXTERNAL ? List.of() : runtime.nodes()),
+                    ClusterObserver.Scope.QUORUM)) {
+                ClusterState state = observer.await(
+                        now -> now.isConclusive() && nodes.stream().noneMatch(node -> node.isLeftOutIn(now)),
+                        clients.timeout());
+                for (Target node : nodes) {
+                    if (node.isLeftOutIn(state)) {
+                        throw new Exit(
+                                MISSED,
+                                node.name()
+                                        + " is running, but hasn't rejoined the quorum within --timeout. Check its"
+                                        + " log, or run './jbang health'.");
+                    }
+                }
+            } catch (Contact.Unreachable noBroker) {
+                // Dedicated controllers must be able to start before the first broker.
             }
         }
 
@@ -569,8 +613,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         /**
-         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
-         * controller's port from this machine, but it doesn't refuse connections.
+         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall or a load
+         * balancer may hide a controller's port from this machine.
          */
         boolean isGoneIn(ClusterState cluster) {
             if (state != State.UNKNOWN) {
@@ -578,8 +622,21 @@ public class KillNode implements Callable<Integer> {
             }
 
             PortState seen = cluster.portOf(id);
-            return seen == PortState.CLOSED
-                    || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
+            boolean isHidden = seen == PortState.CLOSED
+                    ? !isBroker() && cluster.seenFetching().contains(id)
+                    : cluster.hiddenControllers().contains(id);
+            return seen.hasFailed() && !isHidden;
+        }
+
+        /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
+        boolean isLeftOutIn(ClusterState cluster) {
+            boolean isFenced = cluster.brokers().stream().anyMatch(broker -> broker.id() == id && broker.isFenced());
+            boolean isNew = isBroker() || cluster.seenFetching().contains(id);
+            return cluster.activeQuorum()
+                    .filter(quorum -> isFenced
+                            || !isNew
+                            || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                    .isPresent();
         }
 
         Node toNode() {
@@ -2252,64 +2309,87 @@ public class KillNode implements Callable<Integer> {
                     && (state.isConclusive() || (state.status().isLeaderless() && !mayElect));
         }
 
-        /** A dedicated controller that has just failed still has a recent fetch, and its port may be out of reach. */
+        /** A node that has just failed still has a recent fetch, and a running node's port may be out of reach. */
         private static boolean isInDoubt(Target node, ClusterState state) {
             boolean seemsAlive = state.activeQuorum()
                     .filter(quorum -> quorum.timeMs() >= 0 && quorum.followers().contains(node.id()))
                     .isPresent();
             return node.state() == Target.State.UNKNOWN
-                    && !node.isBroker()
-                    && seemsAlive
+                    && (!node.isBroker() || state.portOf(node.id()).hasFailed())
+                    && (seemsAlive
+                            || (state.activeQuorum().isPresent()
+                                    && state.running().contains(node.id())))
                     && !state.seenFetching().contains(node.id());
         }
 
         private Plan predict(FaultRequest fault, List<Target> targets, ClusterState state, Contact contact)
                 throws InterruptedException {
-            List<Integer> gone = idsOf(node -> node.isGoneIn(state));
-            ImpactModel before = modelOf(state).without(gone);
-            ImpactModel after = before.without(Target.ids(targets));
-
-            Effect denied = new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of());
-            List<Effect> effects =
-                    new ArrayList<>(List.of(state.status() == QuorumStatus.DENIED ? denied : quorumEffect(after)));
-            if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
-                String sentence = "The links between the remaining nodes can't be checked.";
-                effects.add(new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
-            }
-
+            List<Integer> failing = Target.ids(targets);
+            List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !node.isGoneIn(state));
             Node broker = state.usableBrokers().stream().findFirst().orElse(contact.node());
+            PeerQuery peers = new PeerQuery(state, failing);
+
+            List<Mismatch> mismatches = List.of();
+            List<Effect> effects = new ArrayList<>();
             try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, broker), contact)) {
                 ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
-                List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id()));
-                TopicForecast topics =
-                        TopicForecast.query(client.admin(), liveBrokers, Target.ids(targets), clients.timeoutMs());
+                mismatches = peers.findMismatches(client.admin(), liveBrokers, clients.timeoutMs());
+                TopicForecast topics = TopicForecast.query(client.admin(), liveBrokers, failing, clients.timeoutMs());
                 List<Integer> listed = ClusterNodes.ids(state.brokers());
                 if (topics.partitions().stream()
                         .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
-                    effects.addAll(topics.effects(before, after));
+                    ImpactModel before = modelOf(state, mismatches);
+                    effects.addAll(topics.effects(before, before.without(failing)));
+                    topics.unreachableLeaders(before.without(failing), findOutOfReach(state))
+                            .ifPresent(effects::add);
                 } else {
                     effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
                 }
             } catch (ExecutionException e) {
                 effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
             }
+
+            ImpactModel after = modelOf(state, mismatches).without(failing);
+            effects.addAll(0, quorumEffects(state, after));
             return new Plan(
-                    fault, targets, effects, before.controller(), contact.view().clusterId());
+                    fault, targets, effects, after.controller(), contact.view().clusterId());
+        }
+
+        /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
+        private List<Integer> findOutOfReach(ClusterState state) {
+            return idsOf(node ->
+                    state.portOf(node.id()) == PortState.REJECTS || (node.isGoneIn(state) && isFetching(node, state)));
+        }
+
+        private static boolean isFetching(Target node, ClusterState state) {
+            return node.state() == Target.State.UNKNOWN && state.seenFetching().contains(node.id());
+        }
+
+        private List<Effect> quorumEffects(ClusterState state, ImpactModel after) {
+            if (state.status() == QuorumStatus.DENIED) {
+                return List.of(new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of()));
+            } else if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
+                String sentence = "The links between the remaining nodes can't be checked.";
+                return List.of(quorumEffect(after), new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
+            }
+            return List.of(quorumEffect(after));
         }
 
         /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
-        private ImpactModel modelOf(ClusterState state) {
-            var faults = links.orElse(ImpactModel.LinkFaults.NONE);
+        private ImpactModel modelOf(ClusterState state, List<Mismatch> mismatches) {
+            var faults = Mismatch.addTo(links.orElse(ImpactModel.LinkFaults.NONE), mismatches);
             List<Integer> voters = idsOf(Target::isVoter);
+            List<Integer> gone = idsOf(node -> node.isGoneIn(state));
+            List<Integer> notVoting = idsOf(node -> node.isGoneIn(state) && !isFetching(node, state));
             return switch (state.status()) {
                 case ACTIVE -> {
                     QuorumSample quorum = state.sample().orElseThrow();
                     yield new ImpactModel(
-                            quorum.voterIds(), quorum.caughtUp(), quorum.leader(), Set.of(), Set.of(), faults);
+                            quorum.voterIds(), quorum.caughtUp(), quorum.leader(), notVoting, gone, faults);
                 }
                 case DENIED, UNSUPPORTED ->
-                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, Set.of(), Set.of(), faults);
-                default -> new ImpactModel(voters, voters, ImpactModel.NONE, Set.of(), Set.of(), faults);
+                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, gone, faults);
+                default -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, gone, faults);
             };
         }
 
@@ -2317,8 +2397,10 @@ public class KillNode implements Callable<Integer> {
             long left = after.connectedVoters();
             int voters = after.voters().size();
             List<Object> counts = List.of(left, voters);
+            String obstacle =
+                    after.links().cut().isEmpty() ? " able to reach each other" : " connected despite the cut links";
             String remaining = "With this fault, " + left + " of " + voters + " voters remain" + (left == 1 ? "s" : "")
-                    + (left < after.remainingVoters().size() ? " connected despite the cut links" : "");
+                    + (left < after.remainingVoters().size() ? obstacle : "");
 
             if (after.controller() == ImpactModel.ZOOKEEPER) {
                 String sentence = "The cluster reports no KRaft quorum.";
@@ -2362,13 +2444,50 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** Collects the evidence for {@link Peers}. The voters' addresses matter only if the active controller fails. */
+    static final class PeerQuery {
+        private final ClusterState state;
+        private final QuorumSample quorum;
+        private final PortKnocks knocks = new PortKnocks();
+
+        /** The attempts start at once, so that a firewall's silence passes while the admin client connects. */
+        PeerQuery(ClusterState state, List<Integer> failing) {
+            this.state = state;
+            quorum = state.activeQuorum()
+                    .filter(active -> failing.contains(active.leader()))
+                    .orElse(new QuorumSample(-1, 0, 0, List.of(), List.of(), List.of()));
+            knocks.start(quorum.endpoints());
+        }
+
+        List<Mismatch> findMismatches(Admin admin, List<Integer> liveBrokers, int timeoutMs)
+                throws InterruptedException {
+            Map<Integer, BrokerSettings> settings = new HashMap<>();
+            ClusterNodes.settings(admin, ConfigResource.Type.BROKER, liveBrokers, timeoutMs)
+                    .forEach((id, values) -> settings.put(id, new BrokerSettings(values, Set.of())));
+            Peers peers =
+                    new Peers(quorum.leader(), quorum.voterIds(), quorum.caughtUp(), quorum.endpoints(), settings);
+
+            Map<Node, PortState> ports = new HashMap<>();
+            if (quorum.leader() >= 0) {
+                knocks.start(peers.addresses());
+                peers.addresses().forEach(address -> ports.put(address, knocks.stateOf(address)));
+            }
+            List<Node> brokers = state.brokers().stream()
+                    .filter(broker -> liveBrokers.contains(broker.id()))
+                    .toList();
+            return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
+        }
+    }
+
     /**
      * The topics that the principal can describe.
      *
      * @param gaps the effects that describe missing evidence
      * @param unclean the topics that allow unclean elections
+     * @param unlisted the in-sync brokers that have no address for this client
      */
-    record TopicForecast(List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean) {
+    record TopicForecast(
+            List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean, Set<Integer> unlisted) {
         private static final int MAX_LISTED_TOPICS = 10;
 
         /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
@@ -2391,14 +2510,21 @@ public class KillNode implements Callable<Integer> {
 
             MinIsrs minIsrs = withDefaults(admin, MinIsrs.query(admin, names, timeoutMs), liveBrokers, gaps);
             List<PartitionReplicas> partitions = new ArrayList<>();
+            Set<Integer> unlisted = new TreeSet<>();
             for (TopicDescription topic :
                     new TreeMap<>(admin.describeTopics(names).allTopicNames().get()).values()) {
-                topic.partitions().forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+                for (var partition : topic.partitions()) {
+                    partitions.add(PartitionReplicas.of(topic.name(), partition));
+                    partition.isr().stream()
+                            .filter(node -> node.isEmpty() && partition.isr().size() > 1)
+                            .forEach(node -> unlisted.add(node.id()));
+                }
             }
 
             MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            return new TopicForecast(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection));
+            return new TopicForecast(
+                    partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection), unlisted);
         }
 
         /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
@@ -2440,6 +2566,24 @@ public class KillNode implements Callable<Integer> {
             uncleanElections(before, after).ifPresent(effects::add);
             effects.addAll(gaps);
             return effects;
+        }
+
+        /** Kafka replaces a leader with the first in-sync replica, whether or not clients can reach that broker. */
+        Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> outOfReach) {
+            List<TopicPartition> atRisk = partitions.stream()
+                    .filter(each -> after.downBrokers().contains(each.leader()) && !outOfReach.contains(each.leader()))
+                    .filter(each -> each.replicas().stream()
+                            .filter(id -> each.isr().contains(id)
+                                    && (outOfReach.contains(id)
+                                            || !after.downBrokers().contains(id)))
+                            .limit(1)
+                            .anyMatch(next -> outOfReach.contains(next) || unlisted.contains(next)))
+                    .map(PartitionReplicas::partition)
+                    .toList();
+            String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
+            String sentence = "This client can't reach the next leader of " + names + ".";
+            return Optional.of(new Effect(Effect.Risk.HARM, sentence, "unreachable-leader", List.of(names)))
+                    .filter(unused -> !atRisk.isEmpty());
         }
 
         private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {
@@ -2684,8 +2828,12 @@ public class KillNode implements Callable<Integer> {
                 case STOP -> "stopped";
                 default -> mode.lastingState.toString();
             };
-            printResult(
-                    node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
+            if (done.isConfirmed()) {
+                printResult(
+                        node,
+                        isExternal && isTerminal ? "ran the kill command for" : result,
+                        plan.labels(List.of(node)));
+            }
             var event = Output.ordered("node", node.id(), "name", node.name(), "mode", mode.toString());
             event.putAll(Output.ordered(
                     "runtime", runtime.name(), "at", done.at().toString(), "confirmed", done.isConfirmed()));
@@ -2697,12 +2845,6 @@ public class KillNode implements Callable<Integer> {
                         "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
                                 + " must use 'exec' to pass the signal on.",
                         node.name());
-            }
-            if (!done.isConfirmed()) {
-                output.say(
-                        "Warning: nothing shows yet that the kill command has affected %s. Either the command had no"
-                                + " effect, or it takes effect later.",
-                        node.label());
             }
         }
 
@@ -3526,15 +3668,32 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
-            try {
-                return response.all().get().get(resource).entries().stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-            } catch (ExecutionException e) {
-                return Map.of();
+            return settings(admin, ConfigResource.Type.BROKER, List.of(broker), timeoutMs)
+                    .get(broker);
+        }
+
+        /** Returns the configurations of several brokers or topics. One that can't be read is empty. */
+        public static <T> Map<T, Map<String, String>> settings(
+                Admin admin, ConfigResource.Type type, List<T> names, int timeoutMs) throws InterruptedException {
+            Map<ConfigResource, T> resources = names.stream()
+                    .distinct()
+                    .collect(toMap(name -> new ConfigResource(type, name.toString()), name -> name));
+            var responses =
+                    admin.describeConfigs(resources.keySet(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            Map<T, Map<String, String>> settings = new HashMap<>();
+            for (var response : responses.values().entrySet()) {
+                Map<String, String> values;
+                try {
+                    values = response.getValue().get().entries().stream()
+                            .filter(entry -> entry.value() != null)
+                            .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+                } catch (ExecutionException e) {
+                    values = Map.of();
+                }
+                settings.put(resources.get(response.getKey()), values);
             }
+            return settings;
         }
 
         /** Returns the topics that these brokers store, including those that the principal can't describe. */
@@ -3655,9 +3814,15 @@ public class KillNode implements Callable<Integer> {
         /** The connections that the first node opens to the second. The opposite direction is a separate link. */
         public record Link(int from, int to) {}
 
-        /** The links between nodes that are cut, and those that are slow enough to cause timeouts. */
-        public record LinkFaults(Set<Link> cut, Set<Link> slow) {
-            public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of());
+        /**
+         * The links between nodes that are cut, and those that are slow enough to cause timeouts.
+         *
+         * @param unfitForControl the links on which the first node's settings don't let it reach the second as a
+         * controller
+         * @param unfitForFetch the same for the second node as a partition's leader
+         */
+        public record LinkFaults(Set<Link> cut, Set<Link> slow, Set<Link> unfitForControl, Set<Link> unfitForFetch) {
+            public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of(), Set.of(), Set.of());
 
             /** This is far below every timeout of a local cluster. */
             private static final int MAX_HARMLESS_DELAY_MS = 200;
@@ -3694,7 +3859,7 @@ public class KillNode implements Callable<Integer> {
                             .filter(other -> other != node)
                             .forEach(other -> cut.addAll(List.of(new Link(node, other), new Link(other, node))));
                 }
-                return new LinkFaults(cut, slow);
+                return new LinkFaults(cut, slow, Set.of(), Set.of());
             }
         }
 
@@ -3706,7 +3871,8 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns the worst case, in which every request on a slow link times out. */
         public ImpactModel withSlowLinksCut() {
-            LinkFaults worstCase = new LinkFaults(union(links.cut, links.slow), Set.of());
+            LinkFaults worstCase =
+                    new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch);
             return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
         }
 
@@ -3763,8 +3929,10 @@ public class KillNode implements Callable<Integer> {
 
         /** Counts the first replica, which is the leader, and the replicas that can fetch from it. */
         private int countFollowing(List<Integer> replicas) {
-            return (int)
-                    replicas.stream().filter(id -> !isCut(id, replicas.get(0))).count();
+            return (int) replicas.stream()
+                    .map(id -> new Link(id, replicas.get(0)))
+                    .filter(link -> !links.cut.contains(link) && !links.unfitForFetch.contains(link))
+                    .count();
         }
 
         private List<Integer> possibleControllers() {
@@ -3791,8 +3959,9 @@ public class KillNode implements Callable<Integer> {
             return voterCount * 2 > voters.size();
         }
 
+        /** Returns true if a node can't reach the other node's controller. */
         private boolean isCut(int from, int to) {
-            return links.cut.contains(new Link(from, to));
+            return links.cut.contains(new Link(from, to)) || links.unfitForControl.contains(new Link(from, to));
         }
 
         private static <T> Set<T> union(Collection<T> first, Collection<T> second) {
@@ -4521,6 +4690,16 @@ public class KillNode implements Callable<Integer> {
             return idsOf(Stream.concat(voters.stream(), observers.stream()).filter(node -> node.lastFetchMs >= timeMs));
         }
 
+        /** A node whose disk was replaced is listed twice. If one entry is a voter, only that one counts. */
+        public Replica replica(int id) {
+            var newestObservers = observers.stream()
+                    .sorted(Comparator.comparingLong(Replica::lastFetchMs).reversed());
+            return Stream.concat(voters.stream(), newestObservers)
+                    .filter(replica -> replica.id == id)
+                    .findFirst()
+                    .orElse(new Replica(id, Uuid.ZERO_UUID, NEVER, NEVER, NEVER));
+        }
+
         public boolean isRecent(long eventMs) {
             return timeMs() - eventMs <= MAX_FOLLOWER_AGE_MS;
         }
@@ -4666,6 +4845,117 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
+     * A broker's settings. There are none if the principal isn't allowed to read them.
+     *
+     * @param clusterWide the settings whose values are dynamic defaults for all brokers
+     */
+    public record BrokerSettings(Map<String, String> values, Set<String> clusterWide) {
+        public static final BrokerSettings UNKNOWN = new BrokerSettings(Map.of(), Set.of());
+
+        private static final String LISTENERS = "listeners";
+        private static final String ADVERTISED_LISTENERS = "advertised.listeners";
+
+        private static final Pattern LISTENER =
+                Pattern.compile("(?<name>[^:]+)://\\[?(?<host>[^\\[\\]]*)]?:(?<port>\\d{1,5})");
+
+        /** How a node connects to its peers. The mechanism matters only with SASL. */
+        public record Need(String listener, String protocol, String mechanism) {}
+
+        public boolean isKnown() {
+            return !get(LISTENERS).isEmpty();
+        }
+
+        public Need needForReplication() {
+            String listener = firstOf("inter.broker.listener.name", "security.inter.broker.protocol");
+            return need(listener, "sasl.mechanism.inter.broker.protocol");
+        }
+
+        Need needForControllers() {
+            return need(entriesOf("controller.listener.names").get(0), "sasl.mechanism.controller.protocol");
+        }
+
+        private Need need(String listener, String mechanismSetting) {
+            String name = listener.toUpperCase(Locale.ROOT);
+            return new Need(name, protocolOf(name), get(mechanismSetting).toUpperCase(Locale.ROOT));
+        }
+
+        /** Names the part that this node provably doesn't offer, such as "the listener B". */
+        Optional<String> lacks(Need need) {
+            String listener = "the listener " + need.listener;
+            String override = "listener.name." + need.listener.toLowerCase(Locale.ROOT) + ".sasl.enabled.mechanisms";
+            List<String> mechanisms = entriesOf(values.containsKey(override) ? override : "sasl.enabled.mechanisms");
+            boolean isMechanismKnown = !need.mechanism.isEmpty() && !mechanisms.contains("");
+
+            if (!hasListener(need.listener)) {
+                return Optional.of(listener).filter(unused -> isKnown());
+            } else if (!protocolOf(need.listener).equals(need.protocol)) {
+                return Optional.of(need.protocol + " on " + listener);
+            } else if (need.protocol.startsWith("SASL") && isMechanismKnown && !mechanisms.contains(need.mechanism)) {
+                return Optional.of("the mechanism " + need.mechanism + " on " + listener);
+            }
+            return Optional.empty();
+        }
+
+        /** The other brokers can use only an advertised listener. A controller needn't advertise its own. */
+        boolean hasListener(String name) {
+            boolean usesAll = get(ADVERTISED_LISTENERS).isEmpty()
+                    || entriesOf("controller.listener.names").contains(name);
+            return entriesOf(usesAll ? LISTENERS : ADVERTISED_LISTENERS).stream()
+                    .anyMatch(entry -> entry.startsWith(name + ":"));
+        }
+
+        private String protocolOf(String listener) {
+            return entriesOf("listener.security.protocol.map").stream()
+                    .map(entry -> entry.split("\\s*:\\s*", 2))
+                    .filter(pair -> pair.length == 2 && pair[0].equals(listener))
+                    .map(pair -> pair[1])
+                    .findFirst()
+                    .orElse("PLAINTEXT");
+        }
+
+        /** The list is empty in a dynamic quorum. */
+        public List<Node> staticVoters() {
+            return ClusterNodes.parseVoters(get("controller.quorum.voters"));
+        }
+
+        List<Node> bootstrapControllers() {
+            String servers = get("controller.quorum.bootstrap.servers");
+            return servers.isEmpty() ? List.of() : Endpoint.parse(servers);
+        }
+
+        /** Returns the address that a combined node would announce as the active controller, if it has set one. */
+        Optional<Node> advertisedControllerAddress(int node) {
+            // The voters of a static quorum use the addresses in their own settings instead.
+            return find(node, get(ADVERTISED_LISTENERS), needForControllers().listener)
+                    .filter(found -> staticVoters().isEmpty())
+                    .filter(found -> !found.host().isEmpty());
+        }
+
+        private static Optional<Node> find(int node, String listeners, String name) {
+            return Stream.of(listeners.split(","))
+                    .map(entry -> LISTENER.matcher(entry.strip()))
+                    .filter(listener ->
+                            listener.matches() && listener.group("name").equalsIgnoreCase(name))
+                    .map(listener -> new Node(node, listener.group("host"), Integer.parseInt(listener.group("port"))))
+                    .filter(address -> address.port() > 0)
+                    .findFirst();
+        }
+
+        private String firstOf(String preferred, String fallback) {
+            return get(preferred).isEmpty() ? get(fallback) : get(preferred);
+        }
+
+        /** Kafka ignores the case of these names. A missing value gives one empty entry. */
+        private List<String> entriesOf(String name) {
+            return List.of(get(name).toUpperCase(Locale.ROOT).split("\\s*,\\s*", -1));
+        }
+
+        private String get(String name) {
+            return values.getOrDefault(name, "").strip();
+        }
+    }
+
+    /**
      * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
@@ -4715,6 +5005,8 @@ public class KillNode implements Callable<Integer> {
 
     /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
+        private static final int SETTINGS_TIMEOUT_MS = 3_000;
+
         /** The view at each address that has responded. Late responses are added too. */
         public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
@@ -4733,6 +5025,50 @@ public class KillNode implements Callable<Integer> {
                 var ids = views.keySet().stream()
                         .map(at -> at + " has the ID " + views.get(at).clusterId());
                 throw new Ambiguous(this, ids.collect(joining(", ")));
+            }
+        }
+
+        /** Separate quorums can share a cluster ID, but they have no broker in common. */
+        void requireOneQuorum(Clients clients, NodeView view) throws InterruptedException {
+            for (NodeView other : views.values()) {
+                boolean areListed = view.isApacheKafka()
+                        && !view.isController()
+                        && !view.nodes().isEmpty()
+                        && !other.nodes().isEmpty();
+                if (areListed
+                        && Collections.disjoint(view.nodes(), other.nodes())
+                        && !shareBroker(clients, view, other)) {
+                    throw new Ambiguous(this, "they share an ID, but each has its own quorum and its own brokers");
+                }
+            }
+        }
+
+        /**
+         * Two listeners show one broker at different addresses. Only its settings tell that from a copy of the broker.
+         */
+        private static boolean shareBroker(Clients clients, NodeView view, NodeView other) throws InterruptedException {
+            for (Node broker : view.nodes()) {
+                for (Node namesake : other.nodes()) {
+                    if (broker.id() == namesake.id()) {
+                        List<String> own = listenersOf(clients, broker);
+                        List<String> theirs = listenersOf(clients, namesake);
+                        return own.isEmpty() || theirs.isEmpty() || own.equals(theirs);
+                    }
+                }
+            }
+            return false;
+        }
+
+        private static List<String> listenersOf(Clients clients, Node broker) throws InterruptedException {
+            try (NodeClient client = new NodeClient(clients, broker)) {
+                return client
+                        .describeSettings(List.of("listeners", "advertised.listeners"), SETTINGS_TIMEOUT_MS)
+                        .stream()
+                        .flatMap(result -> result.configs().stream())
+                        .map(setting -> String.valueOf(setting.value()))
+                        .toList();
+            } catch (NodeClient.Failure e) {
+                return List.of();
             }
         }
 
@@ -5165,6 +5501,7 @@ public class KillNode implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    choice.requireOneQuorum(clients, chosen.view);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -5999,6 +6336,34 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** Debian and other systems map a machine's own name to loopback, while the other machines get its real address. */
+    public static final class LoopbackNames {
+        /** These hosts mean the same on every machine. */
+        private static final Pattern LITERAL = Pattern.compile("(?i)localhost|[\\d.]+|.*:.*");
+
+        /** Returns true if a refusal may only be the result of this machine's own view of the host's name. */
+        public static boolean explainsRefusal(Node endpoint, Map<Node, PortState> ports) {
+            if (ports.get(endpoint) != PortState.CLOSED
+                    || LITERAL.matcher(endpoint.host()).matches()) {
+                return false;
+            }
+
+            boolean doesNameWork = ports.keySet().stream()
+                    .anyMatch(other ->
+                            other.host().equalsIgnoreCase(endpoint.host()) && ports.get(other) == PortState.OPEN);
+            return !doesNameWork && isLoopback(endpoint.host());
+        }
+
+        /** Call this only for a host that has been tried, so that its address is cached. */
+        public static boolean isLoopback(String host) {
+            try {
+                return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+            } catch (UnknownHostException e) {
+                return false;
+            }
+        }
+    }
+
     /** Masks the text of each write. It buffers nothing, so that prompts and progress bars still appear at once. */
     public static final class MaskedStream extends PrintWriter implements BooleanSupplier {
         private final PrintWriter destination;
@@ -6062,6 +6427,30 @@ public class KillNode implements Callable<Integer> {
         @Override
         public boolean getAsBoolean() {
             return destination instanceof BooleanSupplier tty && tty.getAsBoolean();
+        }
+    }
+
+    /**
+     * A connection that would fail if the peer became the active controller, or the leader of one of the node's
+     * partitions.
+     *
+     * @param reason a clause such as "uses the listener B, which node 3 doesn't offer"
+     */
+    public record Mismatch(int node, int peer, boolean isToController, String reason) {
+        public static ImpactModel.LinkFaults addTo(ImpactModel.LinkFaults links, List<Mismatch> mismatches) {
+            return new ImpactModel.LinkFaults(
+                    links.cut(), links.slow(), linksOf(mismatches, true), linksOf(mismatches, false));
+        }
+
+        private static Set<ImpactModel.Link> linksOf(List<Mismatch> mismatches, boolean toController) {
+            return mismatches.stream()
+                    .filter(mismatch -> mismatch.isToController == toController)
+                    .map(mismatch -> new ImpactModel.Link(mismatch.node, mismatch.peer))
+                    .collect(toSet());
+        }
+
+        public String describe() {
+            return "node " + node + " " + reason;
         }
     }
 
@@ -6689,12 +7078,182 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /**
+     * Compares what each node needs with what its peers offer. Both health and kill-node use these rules.
+     *
+     * @param controller the active controller's ID, or a negative number if there is none
+     * @param reported the voters at the controller ports that the quorum reports
+     * @param settings the settings of the running brokers
+     */
+    public record Peers(
+            int controller,
+            Collection<Integer> voters,
+            Collection<Integer> liveVoters,
+            List<Node> reported,
+            Map<Integer, BrokerSettings> settings) {
+        /** Returns the addresses whose ports the rules need. */
+        public List<Node> addresses() {
+            Stream<Node> configured = settings.values().stream()
+                    .flatMap(own -> Stream.concat(own.staticVoters().stream(), own.bootstrapControllers().stream()));
+            return Stream.concat(quorumAddresses().stream(), configured)
+                    .distinct()
+                    .toList();
+        }
+
+        /** The quorum learns a restarted voter's new address only after seconds, but an election uses it at once. */
+        public List<Node> quorumAddresses() {
+            Stream<Node> advertised = liveVoters.stream()
+                    .filter(voter -> voter != controller)
+                    .flatMap(voter -> settingsOf(voter).advertisedControllerAddress(voter).stream());
+            return Stream.concat(advertised, reported.stream()).distinct().toList();
+        }
+
+        public BrokerSettings settingsOf(int node) {
+            return settings.getOrDefault(node, BrokerSettings.UNKNOWN);
+        }
+
+        public VoterPorts portsOf(List<Node> addresses, Map<Node, PortState> ports) {
+            Map<Node, PortState> selected = new LinkedHashMap<>();
+            addresses.forEach(address -> selected.put(address, ports.getOrDefault(address, PortState.NO_ROUTE)));
+            return new VoterPorts(controller, voters, selected);
+        }
+
+        /** A broker's listener accepts the connection, but not a request for a vote, so its port counts as closed. */
+        public static Map<Node, PortState> withoutBrokers(Map<Node, PortState> ports, List<Node> brokers) {
+            Map<Node, PortState> result = new LinkedHashMap<>(ports);
+            result.replaceAll((address, port) -> brokers.stream()
+                            .anyMatch(broker -> LabCluster.leadsTo(Endpoint.address(broker), Endpoint.address(address)))
+                    ? PortState.CLOSED
+                    : port);
+            return result;
+        }
+
+        /** @param ports how the {@link #addresses} reacted to a connection. A missing one proves nothing. */
+        public List<Mismatch> findMismatches(Map<Node, PortState> ports) {
+            Set<Integer> nodes = new TreeSet<>(settings.keySet());
+            nodes.addAll(liveVoters);
+
+            List<Mismatch> found = new ArrayList<>();
+            for (int node : nodes) {
+                for (int peer : nodes) {
+                    if (peer != node) {
+                        whyNotAsLeader(node, peer).ifPresent(why -> found.add(new Mismatch(node, peer, false, why)));
+                    }
+                    if (peer != node && peer != controller && controller >= 0 && liveVoters.contains(peer)) {
+                        whyNotFound(node, peer, ports)
+                                .or(() -> whyNotAsController(node, peer))
+                                .ifPresent(why -> found.add(new Mismatch(node, peer, true, why)));
+                    }
+                }
+            }
+            return found;
+        }
+
+        /** A broker always offers the listener that it uses, unless a hosted service reports made-up settings. */
+        private Optional<String> whyNotAsLeader(int node, int peer) {
+            BrokerSettings own = settingsOf(node);
+            BrokerSettings.Need need = own.needForReplication();
+            return own.hasListener(need.listener()) ? whyNotOffered(need, peer) : Optional.empty();
+        }
+
+        /** In a static quorum, the names of the listeners needn't match. */
+        private Optional<String> whyNotAsController(int node, int peer) {
+            BrokerSettings own = settingsOf(node);
+            BrokerSettings.Need need = own.needForControllers();
+            boolean isComparable =
+                    own.staticVoters().isEmpty() || settingsOf(peer).hasListener(need.listener());
+            return isComparable && !need.listener().isEmpty() ? whyNotOffered(need, peer) : Optional.empty();
+        }
+
+        private Optional<String> whyNotOffered(BrokerSettings.Need need, int peer) {
+            return settingsOf(peer).lacks(need).map(part -> "uses " + part + ", which node " + peer + " doesn't offer");
+        }
+
+        /** Each node of a static quorum has its own list of the voters. Otherwise, all use the quorum's list. */
+        private Optional<String> whyNotFound(int node, int voter, Map<Node, PortState> ports) {
+            List<Node> listed = settingsOf(node).staticVoters();
+            VoterPorts common = portsOf(quorumAddresses(), ports);
+            VoterPorts own = listed.isEmpty() ? common : portsOf(listed, ports);
+            if (!listed.isEmpty() && own.addressesOf(voter).isEmpty()) {
+                return Optional.of("lacks voter " + voter + " in controller.quorum.voters");
+            } else if (listed.isEmpty() && !voters.contains(node) && !knowsAnotherVoter(node, common, ports)) {
+                return Optional.of(
+                        "can find no voter but node " + controller + " in controller.quorum.bootstrap.servers");
+            }
+
+            return own.wrongAddressOf(voter)
+                    .or(() -> own.addressesOf(voter).stream()
+                            .filter(address -> isFormer(address, own, common))
+                            .findAny())
+                    .map(address -> "has the wrong address " + Endpoint.address(address) + " for voter " + voter);
+        }
+
+        /** Behind a firewall, an address is wrong if it deviates although the node has the same one for the leader. */
+        private boolean isFormer(Node address, VoterPorts own, VoterPorts common) {
+            List<Node> current = common.addressesOf(address.id());
+            boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port());
+            return own.addressesOf(controller).equals(common.addressesOf(controller))
+                    && !current.isEmpty()
+                    && common.votersAt(address).isEmpty()
+                    && !own.accepts(address.id())
+                    && (hasOtherPort || common.accepts(address.id()));
+        }
+
+        /** A broker asks only its bootstrap servers for a new leader. An unknown one may be a load balancer. */
+        private boolean knowsAnotherVoter(int node, VoterPorts common, Map<Node, PortState> ports) {
+            List<Node> servers = settingsOf(node).bootstrapControllers();
+            return servers.isEmpty()
+                    || servers.stream().anyMatch(server -> {
+                        List<Integer> reached = common.votersAt(server);
+                        return reached.isEmpty()
+                                ? ports.get(server) != PortState.CLOSED || !common.accepts(controller)
+                                : reached.stream().anyMatch(voter -> voter != controller && liveVoters.contains(voter));
+                    });
+        }
+    }
+
     /** Builds the lists and counts that appear in messages. */
     public static final class Phrases {
         /** Returns a phrase such as "a, b, c and 7 more", which stays short however large the cluster is. */
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+    }
+
+    /** Tries ports in parallel and in the background. It doesn't send a request, so no login can fail. */
+    public static final class PortKnocks {
+        /** A firewall often drops the attempt, and that must not delay the result noticeably. */
+        private static final Duration PATIENCE = Duration.ofMillis(800);
+
+        private final Map<Node, Knock> knocks = new HashMap<>();
+
+        private record Knock(CompletableFuture<PortState> result, long deadlineNanos) {}
+
+        /** Starts an attempt for each endpoint that hasn't had one. */
+        public PortKnocks start(Collection<Node> endpoints) {
+            for (Node endpoint : endpoints) {
+                knocks.computeIfAbsent(
+                        endpoint,
+                        node -> new Knock(
+                                CompletableFuture.supplyAsync(() -> knock(node), Daemons.NEW_THREAD),
+                                AwakeClock.nanoTime() + PATIENCE.toNanos()));
+            }
+            return this;
+        }
+
+        /** Waits for the result of an attempt that has been started. It is UNKNOWN if the host's name doesn't exist. */
+        public PortState stateOf(Node endpoint) {
+            Knock knock = knocks.get(endpoint);
+            long remainingNanos = knock.deadlineNanos - AwakeClock.nanoTime();
+            return knock.result
+                    .completeOnTimeout(PortState.NO_ROUTE, remainingNanos, TimeUnit.NANOSECONDS)
+                    .join();
+        }
+
+        private static PortState knock(Node endpoint) {
+            boolean isNameUnknown = new InetSocketAddress(endpoint.host(), endpoint.port()).isUnresolved();
+            return isNameUnknown ? PortState.UNKNOWN : Endpoint.knock(endpoint);
         }
     }
 
@@ -8117,6 +8676,51 @@ public class KillNode implements Callable<Integer> {
             String utf8 = new String(bytes, UTF_8).replaceAll("(?m)^\ufeff", "");
             String text = utf8.startsWith(REPLACEMENT_CHARACTER.repeat(2)) ? new String(bytes, UTF_16) : utf8;
             return text.contains(REPLACEMENT_CHARACTER) ? Optional.empty() : Optional.of(text);
+        }
+    }
+
+    /**
+     * One list of the voters' addresses. Only the leader's is in use, so the others can be wrong for months.
+     *
+     * @param ports how each address in the list reacted to a connection
+     */
+    public record VoterPorts(int leader, Collection<Integer> voters, Map<Node, PortState> ports) {
+        public Optional<Node> wrongAddressOf(int voter) {
+            return addressesOf(voter).stream()
+                    .filter(address -> fails(address) || !votersAt(address).equals(List.of(voter)))
+                    .findFirst();
+        }
+
+        /**
+         * A refusal or an unknown name counts only if the leader's port shows that the controllers are within reach.
+         */
+        public boolean fails(Node address) {
+            boolean isWrong = ports.get(address) == PortState.CLOSED || ports.get(address) == PortState.UNKNOWN;
+            return isWrong && accepts(leader) && !LoopbackNames.explainsRefusal(address, ports);
+        }
+
+        public boolean accepts(int voter) {
+            List<Node> addresses = addressesOf(voter);
+            return !addresses.isEmpty() && addresses.stream().allMatch(address -> ports.get(address) == PortState.OPEN);
+        }
+
+        List<Integer> votersAt(Node address) {
+            return ports.keySet().stream()
+                    .filter(other -> LabCluster.leadsTo(Endpoint.address(other), Endpoint.address(address)))
+                    .map(Node::id)
+                    .distinct()
+                    .toList();
+        }
+
+        /** The voters use only one listener. A second listener with a common address, such as localhost, is ignored. */
+        public List<Node> addressesOf(int voter) {
+            List<Node> all = ports.keySet().stream()
+                    .filter(address -> address.id() == voter)
+                    .toList();
+            List<Node> own = all.stream()
+                    .filter(address -> !votersAt(address).containsAll(voters))
+                    .toList();
+            return own.isEmpty() ? all : own;
         }
     }
 

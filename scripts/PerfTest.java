@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 35852dee
+// The formatter notices an edit by this checksum: 45e22a45
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -64,7 +64,7 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -2896,15 +2896,32 @@ public class PerfTest implements Callable<Integer> {
 
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-            var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-            var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
-            try {
-                return response.all().get().get(resource).entries().stream()
-                        .filter(entry -> entry.value() != null)
-                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-            } catch (ExecutionException e) {
-                return Map.of();
+            return settings(admin, ConfigResource.Type.BROKER, List.of(broker), timeoutMs)
+                    .get(broker);
+        }
+
+        /** Returns the configurations of several brokers or topics. One that can't be read is empty. */
+        public static <T> Map<T, Map<String, String>> settings(
+                Admin admin, ConfigResource.Type type, List<T> names, int timeoutMs) throws InterruptedException {
+            Map<ConfigResource, T> resources = names.stream()
+                    .distinct()
+                    .collect(toMap(name -> new ConfigResource(type, name.toString()), name -> name));
+            var responses =
+                    admin.describeConfigs(resources.keySet(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+            Map<T, Map<String, String>> settings = new HashMap<>();
+            for (var response : responses.values().entrySet()) {
+                Map<String, String> values;
+                try {
+                    values = response.getValue().get().entries().stream()
+                            .filter(entry -> entry.value() != null)
+                            .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+                } catch (ExecutionException e) {
+                    values = Map.of();
+                }
+                settings.put(resources.get(response.getKey()), values);
             }
+            return settings;
         }
 
         public static List<Integer> ids(Collection<Node> nodes) {
@@ -3543,6 +3560,8 @@ public class PerfTest implements Callable<Integer> {
 
     /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
+        private static final int SETTINGS_TIMEOUT_MS = 3_000;
+
         /** The view at each address that has responded. Late responses are added too. */
         public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
 
@@ -3561,6 +3580,50 @@ public class PerfTest implements Callable<Integer> {
                 var ids = views.keySet().stream()
                         .map(at -> at + " has the ID " + views.get(at).clusterId());
                 throw new Ambiguous(this, ids.collect(joining(", ")));
+            }
+        }
+
+        /** Separate quorums can share a cluster ID, but they have no broker in common. */
+        void requireOneQuorum(Clients clients, NodeView view) throws InterruptedException {
+            for (NodeView other : views.values()) {
+                boolean areListed = view.isApacheKafka()
+                        && !view.isController()
+                        && !view.nodes().isEmpty()
+                        && !other.nodes().isEmpty();
+                if (areListed
+                        && Collections.disjoint(view.nodes(), other.nodes())
+                        && !shareBroker(clients, view, other)) {
+                    throw new Ambiguous(this, "they share an ID, but each has its own quorum and its own brokers");
+                }
+            }
+        }
+
+        /**
+         * Two listeners show one broker at different addresses. Only its settings tell that from a copy of the broker.
+         */
+        private static boolean shareBroker(Clients clients, NodeView view, NodeView other) throws InterruptedException {
+            for (Node broker : view.nodes()) {
+                for (Node namesake : other.nodes()) {
+                    if (broker.id() == namesake.id()) {
+                        List<String> own = listenersOf(clients, broker);
+                        List<String> theirs = listenersOf(clients, namesake);
+                        return own.isEmpty() || theirs.isEmpty() || own.equals(theirs);
+                    }
+                }
+            }
+            return false;
+        }
+
+        private static List<String> listenersOf(Clients clients, Node broker) throws InterruptedException {
+            try (NodeClient client = new NodeClient(clients, broker)) {
+                return client
+                        .describeSettings(List.of("listeners", "advertised.listeners"), SETTINGS_TIMEOUT_MS)
+                        .stream()
+                        .flatMap(result -> result.configs().stream())
+                        .map(setting -> String.valueOf(setting.value()))
+                        .toList();
+            } catch (NodeClient.Failure e) {
+                return List.of();
             }
         }
     }
@@ -3978,6 +4041,7 @@ public class PerfTest implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
+                    choice.requireOneQuorum(clients, chosen.view);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -5139,6 +5203,19 @@ public class PerfTest implements Callable<Integer> {
         /** Returns the metadata without any topics. */
         public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
             return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
+        }
+
+        /** Reads some settings of this client's broker. */
+        public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(
+                List<String> names, int timeoutMs) throws Failure, InterruptedException {
+            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.BROKER.id())
+                    .setResourceName(node.idString())
+                    .setConfigurationKeys(names);
+            var request = new DescribeConfigsRequestData().setResources(List.of(resource));
+            return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
+                    .data()
+                    .results();
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {

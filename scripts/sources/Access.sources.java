@@ -18,6 +18,12 @@
 //SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
+//SOURCES ../lib/core/peers/BrokerSettings.java
+//SOURCES ../lib/core/peers/LoopbackNames.java
+//SOURCES ../lib/core/peers/Mismatch.java
+//SOURCES ../lib/core/peers/Peers.java
+//SOURCES ../lib/core/peers/PortKnocks.java
+//SOURCES ../lib/core/peers/VoterPorts.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/steps/killnode/Access.java
@@ -34,6 +40,7 @@
 //SOURCES ../lib/steps/killnode/NodeProcess.java
 //SOURCES ../lib/steps/killnode/NodeRuntime.java
 //SOURCES ../lib/steps/killnode/OtherContainers.java
+//SOURCES ../lib/steps/killnode/PeerQuery.java
 //SOURCES ../lib/steps/killnode/Placement.java
 //SOURCES ../lib/steps/killnode/Plan.java
 //SOURCES ../lib/steps/killnode/Predictor.java

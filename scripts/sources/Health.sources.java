@@ -10,7 +10,6 @@
 //SOURCES ../lib/cluster/health/BrokerOffsets.java
 //SOURCES ../lib/cluster/health/BrokerQuery.java
 //SOURCES ../lib/cluster/health/BrokerReplica.java
-//SOURCES ../lib/cluster/health/BrokerSettings.java
 //SOURCES ../lib/cluster/health/BrokerStatus.java
 //SOURCES ../lib/cluster/health/ClusterHealth.java
 //SOURCES ../lib/cluster/health/ConfiguredControllers.java
@@ -18,14 +17,15 @@
 //SOURCES ../lib/cluster/health/HealthConnection.java
 //SOURCES ../lib/cluster/health/HealthEvent.java
 //SOURCES ../lib/cluster/health/HealthQuery.java
+//SOURCES ../lib/cluster/health/HealthRules.java
 //SOURCES ../lib/cluster/health/HealthScreen.java
+//SOURCES ../lib/cluster/health/HealthSnapshot.java
 //SOURCES ../lib/cluster/health/HealthSummary.java
 //SOURCES ../lib/cluster/health/HealthText.java
 //SOURCES ../lib/cluster/health/InternalTopicQuery.java
 //SOURCES ../lib/cluster/health/KafkaTools.java
 //SOURCES ../lib/cluster/health/LocalLinks.java
 //SOURCES ../lib/cluster/health/LogDirQuery.java
-//SOURCES ../lib/cluster/health/LoopbackNames.java
 //SOURCES ../lib/cluster/health/MissingListeners.java
 //SOURCES ../lib/cluster/health/NodeDiagnosis.java
 //SOURCES ../lib/cluster/health/NodeProblem.java
@@ -33,7 +33,6 @@
 //SOURCES ../lib/cluster/health/PartitionEvidence.java
 //SOURCES ../lib/cluster/health/PartitionQuery.java
 //SOURCES ../lib/cluster/health/PartitionTable.java
-//SOURCES ../lib/cluster/health/PortKnocks.java
 //SOURCES ../lib/cluster/health/Progress.java
 //SOURCES ../lib/cluster/health/QuorumHealth.java
 //SOURCES ../lib/cluster/health/QuorumObservation.java
@@ -46,7 +45,8 @@
 //SOURCES ../lib/cluster/health/ReplicationQuery.java
 //SOURCES ../lib/cluster/health/RestartForecast.java
 //SOURCES ../lib/cluster/health/RestartRisks.java
-//SOURCES ../lib/cluster/health/ThrottleNotes.java
+//SOURCES ../lib/cluster/health/ThrottleQuery.java
+//SOURCES ../lib/cluster/health/Throttles.java
 //SOURCES ../lib/cluster/health/Unchecked.java
 //SOURCES ../lib/cluster/health/VoterAddresses.java
 //SOURCES ../lib/core/cli/NamedCluster.java
@@ -70,6 +70,12 @@
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
 //SOURCES ../lib/core/observer/QuorumRequests.java
+//SOURCES ../lib/core/peers/BrokerSettings.java
+//SOURCES ../lib/core/peers/LoopbackNames.java
+//SOURCES ../lib/core/peers/Mismatch.java
+//SOURCES ../lib/core/peers/Peers.java
+//SOURCES ../lib/core/peers/PortKnocks.java
+//SOURCES ../lib/core/peers/VoterPorts.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/options/cluster/NodesFolder.java
 //SOURCES ../lib/steps/findcontroller/ControllerResult.java

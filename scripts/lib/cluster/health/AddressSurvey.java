@@ -63,12 +63,15 @@ final class AddressSurvey {
         }
     }
 
-    /** Returns one problem for each cluster, if the IDs at the bootstrap addresses already differ. */
+    /** Returns one problem for each cluster, if the bootstrap addresses already disagree. */
     static List<NodeProblem> explain(ClusterChoice choice) {
         List<AddressView> views = choice.views.entrySet().stream()
                 .map(each -> new AddressView(each.getKey(), each.getValue(), Optional.empty(), Optional.empty()))
                 .toList();
-        return toProblems(AddressView.distinctClusters(views));
+        List<AddressView> clusters = AddressView.distinctClusters(views);
+
+        // Copies of one broker differ only in their addresses.
+        return toProblems(clusters.size() > 1 ? clusters : views);
     }
 
     private List<AddressView> findClusters(List<Respondent> respondents)

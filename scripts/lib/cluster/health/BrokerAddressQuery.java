@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,16 +16,39 @@ import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.OffsetRequests.Answer;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.peers.PortKnocks;
 
-/** Tries the addresses from which the brokers fetch, and collects the evidence for {@link BrokerAddresses}. */
+/** Tries one inter-broker listener of each broker, and collects the evidence for {@link BrokerAddresses}. */
 final class BrokerAddressQuery {
     private final BrokerQuery brokerQuery;
+    private final String listener;
+    private final List<Integer> users;
     private final PortKnocks firstKnocks = new PortKnocks();
 
-    /** The attempts start at once, so that a firewall's silence passes while the quorum is watched. */
-    BrokerAddressQuery(BrokerQuery brokerQuery, List<BrokerStatus> brokers) {
+    private BrokerAddressQuery(BrokerQuery brokerQuery, String listener, List<Integer> users) {
         this.brokerQuery = brokerQuery;
-        firstKnocks.start(separateAddresses(brokers));
+        this.listener = listener;
+        this.users = users;
+    }
+
+    /**
+     * Returns a query for each listener that a broker uses. The attempts start at once, so that a firewall's silence
+     * passes while the quorum is watched.
+     */
+    static List<BrokerAddressQuery> start(BrokerQuery brokerQuery, List<BrokerStatus> brokers) {
+        Map<String, List<Integer>> usersByListener = brokers.stream()
+                .map(BrokerStatus::id)
+                .collect(Collectors.groupingBy(
+                        id -> brokerQuery.settingsOf(id).needForReplication().listener()));
+
+        // A broker with unknown settings probably uses the same listener as the others.
+        if (usersByListener.size() > 1) {
+            usersByListener.remove("");
+        }
+        List<BrokerAddressQuery> queries = new ArrayList<>();
+        usersByListener.forEach((listener, users) -> queries.add(new BrokerAddressQuery(brokerQuery, listener, users)));
+        queries.forEach(query -> query.firstKnocks.start(query.separateAddresses(brokers)));
+        return queries;
     }
 
     BrokerAddresses run(
@@ -48,7 +72,11 @@ final class BrokerAddressQuery {
                         .toList();
         ports.keySet().removeIf(address -> !stillRunning.contains(address.id()));
 
-        Set<Integer> fetchedFrom = new TreeSet<>();
+        // During a change of the listener, its only user may have a port that no peer needs.
+        boolean isChanging = stillRunning.stream()
+                .anyMatch(
+                        id -> !users.contains(id) && brokerQuery.settingsOf(id).isKnown());
+        Set<Integer> fetchedFrom = new TreeSet<>(isChanging && users.size() == 1 ? users : List.of());
         BrokerAddresses byPorts = new BrokerAddresses(stillRunning, ports, Set.of());
         for (int broker : stillRunning) {
             Map<TopicPartition, Answer> led = replicatedPartitionsOf(broker, partitions, evidence);
@@ -89,7 +117,7 @@ final class BrokerAddressQuery {
     }
 
     private Optional<Node> addressOf(BrokerStatus broker) {
-        return brokerQuery.settingsOf(broker.id()).interBrokerAddress(broker.node());
+        return brokerQuery.settingsOf(broker.id()).advertisedAddress(broker.node(), listener);
     }
 
     /** If such a partition has committed a record under this leader, a follower must have fetched that record. */

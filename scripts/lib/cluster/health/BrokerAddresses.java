@@ -7,9 +7,11 @@ import java.util.Set;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.peers.LoopbackNames;
 
 /**
- * Judges the addresses from which the brokers fetch. A follower needs only its leader's address, so a broker's own can
+ * Judges the addresses of one listener from which the brokers fetch. A follower needs only its leader's address, so a
+ * broker's own can
  * be wrong until it leads a partition.
  *
  * @param running the brokers that respond to this client and aren't fenced
@@ -20,7 +22,7 @@ record BrokerAddresses(List<Integer> running, Map<Node, PortState> ports, Set<In
 
     List<NodeProblem> problems() {
         return ports.keySet().stream()
-                .filter(address -> isOnlyRefusal(address) && !fetchedFrom.contains(address.id()))
+                .filter(address -> isProvablyClosed(address) && !fetchedFrom.contains(address.id()))
                 .map(address ->
                         new NodeProblem(NodeProblem.Kind.UNREACHABLE_LEADER, address.id(), Endpoint.address(address)))
                 .toList();
@@ -38,19 +40,14 @@ record BrokerAddresses(List<Integer> running, Map<Node, PortState> ports, Set<In
         return unproven.isEmpty() || running.size() == 1 ? Optional.empty() : Optional.of(note);
     }
 
-    /** A refusal counts only if the other brokers show that this listener is within this machine's reach. */
-    private boolean isOnlyRefusal(Node address) {
-        if (ports.get(address) != PortState.CLOSED || !ports.containsValue(PortState.OPEN)) {
-            return false;
-        }
-
-        List<Node> others = ports.keySet().stream()
-                .filter(other -> other.id() != address.id() && !mayLeadElsewhere(other))
-                .toList();
-        return !mayLeadElsewhere(address)
-                && ports.size() == running.size()
-                && !others.isEmpty()
-                && others.stream().allMatch(other -> ports.get(other) == PortState.OPEN);
+    /** A refusal counts only if a peer's port shows that this listener is within this machine's reach. */
+    private boolean isProvablyClosed(Node address) {
+        return ports.get(address) == PortState.CLOSED
+                && !mayLeadElsewhere(address)
+                && ports.keySet().stream()
+                        .filter(peer -> ports.get(peer) == PortState.OPEN && !mayLeadElsewhere(peer))
+                        .anyMatch(peer ->
+                                !LoopbackNames.isLoopback(peer.host()) || LoopbackNames.isLoopback(address.host()));
     }
 
     boolean isProven(int broker) {

@@ -27,6 +27,10 @@ record BrokerStatus(Node node, PortState response, Optional<NodeProblem.Kind> ob
         return response == PortState.RESPONDS;
     }
 
+    boolean isServing() {
+        return responds() && !node.isFenced();
+    }
+
     boolean isPortOpen() {
         return response.acceptsConnections();
     }

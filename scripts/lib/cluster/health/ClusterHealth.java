@@ -13,15 +13,17 @@ import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.ImpactModel.LinkFaults;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PartitionState;
+import scripts.lib.core.peers.Mismatch;
 
 /**
- * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.
+ * The result of {@link HealthRules}. It derives the partition problems and the exit code from the cluster's state.
  *
  * @param brokers the IDs of all brokers that are registered or host a replica, in ascending order
  * @param uncertainBrokers the brokers that are neither provably serving nor provably down
  * @param replication what the leaders and the followers showed when they were asked
  * @param blockedTopics the internal topics that the cluster is unable to create
  * @param links the faults of the links between nodes, which are known only for the local cluster
+ * @param mismatches the connections that the nodes' settings would prevent under another leader
  * @param uncleanTopics the topics that allow unclean elections
  * @param notes the remarks that don't affect the exit code
  */
@@ -35,6 +37,7 @@ public record ClusterHealth(
         List<BlockedTopic> blockedTopics,
         List<Unchecked> unchecked,
         Optional<LinkFaults> links,
+        List<Mismatch> mismatches,
         Set<String> uncleanTopics,
         List<String> notes) {
 
@@ -54,6 +57,7 @@ public record ClusterHealth(
                 List.of(),
                 List.of(rest),
                 Optional.empty(),
+                List.of(),
                 Set.of(),
                 List.of());
     }
@@ -67,23 +71,11 @@ public record ClusterHealth(
                 controller,
                 quorum.absentVoters(),
                 downBrokers,
-                links.orElse(LinkFaults.NONE));
+                Mismatch.addTo(links.orElse(LinkFaults.NONE), mismatches));
     }
 
-    /** Returns the model while a node is down. If it is the leader, the voters' own addresses begin to matter. */
     ImpactModel modelWithout(int node, Set<Integer> downBrokers) {
-        ImpactModel during = model(downBrokers).without(List.of(node));
-        Set<Integer> downVoters = new TreeSet<>(during.downVoters());
-        if (node == quorum.controller()) {
-            downVoters.addAll(nodesWithProblem(Kind::hindersElection));
-        }
-        return new ImpactModel(
-                during.voters(),
-                during.caughtUpVoters(),
-                during.controller(),
-                downVoters,
-                during.downBrokers(),
-                during.links());
+        return model(downBrokers).without(List.of(node));
     }
 
     /** Returns how many more voters can fail, even if the leader is among them. */

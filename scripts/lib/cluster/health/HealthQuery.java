@@ -3,7 +3,6 @@ package scripts.lib.cluster.health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,25 +11,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
-import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.connection.ClusterChoice;
 import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.Endpoint;
-import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.observer.ClusterObserver;
+import scripts.lib.core.peers.BrokerSettings;
+import scripts.lib.core.peers.Peers;
 
 /**
- * Queries a cluster's quorum, brokers and partitions, and combines the results. Once the brokers are listed, a failed
- * request doesn't abort the check. It is reported as {@link Unchecked}.
+ * Fills a {@link HealthSnapshot} with a cluster's quorum, brokers and partitions. Once the brokers are listed, a
+ * failed request doesn't abort the check. It is reported as {@link Unchecked}.
  */
 public final class HealthQuery {
     /** A request that hangs if one particular node fails gets this many attempts, instead of all of --timeout. */
@@ -75,9 +72,13 @@ public final class HealthQuery {
             Admin admin = connection.newAdmin();
             try {
                 ConnectedAdmin.turnTo(admin, source, connection.totalTimeoutMs());
-                QuorumQuery quorumQuery = new QuorumQuery(connection, observer, admin);
-                return new HealthQuery(connection, admin, executor, nodeToRestart)
-                        .query(quorumQuery, observer.contact.view(), dataDir);
+                NodeView view = observer.contact.view();
+                var separate = executor.submit(new AddressSurvey(connection, view, executor)::findSeparateClusters);
+                HealthQuery query = new HealthQuery(connection, admin, executor, nodeToRestart);
+                Nodes nodes = query.queryNodes(new QuorumQuery(connection, observer, admin));
+                return separate.get().isEmpty()
+                        ? HealthRules.judge(query.query(nodes, view, dataDir), nodeToRestart, connection.tools())
+                        : ClusterHealth.ofSeparateClusters(separate.get());
             } finally {
                 admin.close(Duration.ZERO);
             }
@@ -86,29 +87,53 @@ public final class HealthQuery {
         }
     }
 
-    private ClusterHealth query(QuorumQuery quorumQuery, NodeView view, Path dataDir) throws Exception {
-        Future<List<NodeProblem>> separate =
-                executor.submit(new AddressSurvey(connection, view, executor)::findSeparateClusters);
+    /** The queries that have found the nodes, and their results. */
+    private record Nodes(
+            QuorumQuery quorumQuery,
+            QuorumHealth quorum,
+            BrokerQuery brokerQuery,
+            List<BrokerStatus> brokers,
+            List<BrokerAddressQuery> addressQueries) {
+        List<BrokerStatus> running() {
+            return brokers.stream().filter(BrokerStatus::isServing).toList();
+        }
+
+        List<Integer> listed() {
+            return brokers.stream().map(BrokerStatus::id).toList();
+        }
+
+        Progress progressOf(int node) {
+            return Progress.of(quorumQuery.observation(), node);
+        }
+
+        Peers peers() {
+            Map<Integer, BrokerSettings> settings = new TreeMap<>();
+            running().forEach(broker -> settings.put(broker.id(), brokerQuery.settingsOf(broker.id())));
+            return new Peers(
+                    quorum.controller(), quorum.voters(), quorum.liveVoters(), quorumQuery.endpoints(), settings);
+        }
+    }
+
+    private Nodes queryNodes(QuorumQuery quorumQuery) throws Exception {
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
-        BrokerAddressQuery addressQuery = new BrokerAddressQuery(brokerQuery, firstProbes);
+        List<BrokerAddressQuery> addressQueries = BrokerAddressQuery.start(brokerQuery, firstProbes);
+
         QuorumHealth quorum = quorumQuery.run();
-        quorumQuery.addAdvertisedEndpoints(quorum, brokerQuery::settingsOf);
         unchecked.addAll(quorumQuery.unchecked());
-        if (!separate.get().isEmpty()) {
-            return ClusterHealth.ofSeparateClusters(separate.get());
-        }
 
         // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.
         List<BrokerStatus> brokers = brokerQuery.probeAgain(firstProbes, broker -> {
-            Progress progress = quorumQuery.progressOf(broker.id());
+            Progress progress = Progress.of(quorumQuery.observation(), broker.id());
             return broker.responds() ? progress == Progress.SILENT : progress.provesAlive();
         });
-        List<BrokerStatus> running = brokers.stream()
-                .filter(broker -> broker.responds() && !broker.node().isFenced())
-                .toList();
-        List<Integer> serving = running.stream().map(BrokerStatus::id).toList();
-        List<Integer> listed = brokers.stream().map(BrokerStatus::id).toList();
+        return new Nodes(quorumQuery, quorum, brokerQuery, brokers, addressQueries);
+    }
+
+    private HealthSnapshot query(Nodes nodes, NodeView view, Path dataDir) throws Exception {
+        Peers peers = nodes.peers();
+        nodes.quorumQuery.startKnocking(peers.addresses());
+        List<Integer> serving = List.copyOf(peers.settings().keySet());
 
         // The ISRs are read last. An earlier ISR could still contain a broker that has been restarted since.
         LogDirQuery logDirs = new LogDirQuery(admin, serving, connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
@@ -117,73 +142,50 @@ public final class HealthQuery {
         logDirs.await();
         PartitionQuery partitions = new PartitionQuery(admin);
         partitions.run();
-        ReplicaSurvey survey = ReplicaSurvey.NONE;
-        if (!quorum.isLost()) {
-            // Read these right after the ISRs. A reassignment that ends in between looks like a missing replica.
-            partitions.addReassignments(connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
-            survey = ReplicaSurvey.take(
-                    connection, executor, running, partitions, addressQuery, demandFor(view, partitions));
-        }
-        partitions.reportForeign(view.isApacheKafka(), listed);
+        ReplicaSurvey survey = nodes.quorum.isLost() ? ReplicaSurvey.NONE : surveyReplicas(nodes, view, partitions);
+        partitions.reportForeign(view.isApacheKafka(), nodes.listed());
         unchecked.addAll(logDirs.unchecked());
         findHiddenTopics(logDirs, partitions).ifPresent(unchecked::add);
-
         boolean areAllTopicsKnown =
                 unchecked.isEmpty() && partitions.unchecked().stream().noneMatch(Unchecked::mattersForRestart);
-        Map<Node, PortState> controllerPorts = quorumQuery.controllerPorts(quorum.liveVoters());
-        controllerPorts.replaceAll((endpoint, port) -> leadsToBroker(endpoint, brokers) ? PortState.CLOSED : port);
-        NodeDiagnosis nodes = new NodeDiagnosis(new Evidence(
-                quorum,
-                quorumQuery::progressOf,
-                brokers,
-                byVoter(controllerPorts),
-                partitions.partitions(),
-                MissingListeners.find(connection, view, partitions.partitions(), listed, quorumQuery::progressOf),
-                areAllTopicsKnown));
-        unchecked.addAll(nodes.unchecked());
 
-        addMinIsrs(partitions, nodes, serving, survey);
-        InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes, serving);
-        brokerQuery.findUnprovenAddresses(brokers).ifPresent(unchecked::add);
-        Set<String> unclean = partitions.findUncleanTopics(connection.requestTimeoutMs());
+        Map<Node, PortState> ports = nodes.quorumQuery.controllerPorts(peers.addresses(), nodes.quorum.absentVoters());
+        Set<Integer> withoutListener =
+                MissingListeners.find(connection, view, partitions.partitions(), nodes.listed(), nodes::progressOf);
+        addMinIsrs(partitions, serving, survey);
+        InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes.listed(), serving);
+        nodes.brokerQuery.findUnprovenAddresses(nodes.brokers).ifPresent(unchecked::add);
 
-        List<NodeProblem> problems = new ArrayList<>(nodes.problems());
-        problems.replaceAll(quorumQuery::explain);
-        problems.addAll(logDirs.problems());
-        problems.addAll(quorumQuery.findDuplicateIds());
-        VoterAddresses addresses = new VoterAddresses(quorum, controllerPorts);
-        problems.addAll(addresses.problems());
-        problems.addAll(survey.addresses().problems());
-
-        var findings = new ReplicationFindings(
-                partitions.partitions(), survey.evidence(), diagnosedBrokers(nodes, problems, listed));
-        problems.addAll(findings.problems());
-        unchecked.addAll(findings.unchecked());
-        Set<Integer> uncertain = new TreeSet<>(nodes.uncertainBrokers());
-        uncertain.addAll(findings.uncertainBrokers());
-
-        KafkaTools tools = connection.tools();
-        problems.replaceAll(tools::addCommand);
-        problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
-
-        List<String> notes =
-                FailoverNotes.of(partitions.partitions(), serving, internal.withOneReplica(), unclean, tools);
-        notes.addAll(FailoverNotes.aboutPlacement(partitions.partitions(), brokers, quorum, problems));
-        notes.addAll(ThrottleNotes.query(connection, admin, brokerQuery::settingsOf, partitions.partitions(), serving));
-        addresses.assumption().ifPresent(notes::add);
-        notes.addAll(new ReplicationNotes(partitions.partitions(), survey).list(nodeToRestart));
-        return new ClusterHealth(
-                quorum,
-                nodes.brokers(),
-                problems,
-                uncertain,
-                partitions.partitions(),
-                Replication.of(partitions.partitions(), survey.evidence()),
+        var topics = new HealthSnapshot.Topics(
+                List.copyOf(partitions.partitions()),
+                areAllTopicsKnown,
+                partitions.findUncleanTopics(connection.requestTimeoutMs()),
                 internal.blocked(),
-                unchecked,
-                LocalLinks.read(dataDir, brokerQuery.clusterId()),
-                unclean,
-                notes);
+                internal.withOneReplica(),
+                ThrottleQuery.run(
+                        admin,
+                        new Throttles(peers.settings(), nodeToRestart),
+                        partitions.partitions(),
+                        connection.requestTimeoutMs()));
+        return new HealthSnapshot(
+                nodes.quorum,
+                nodes.quorumQuery.observation(),
+                nodes.brokers,
+                withoutListener,
+                peers,
+                ports,
+                topics,
+                survey,
+                logDirs.problems(),
+                LocalLinks.read(dataDir, nodes.brokerQuery.clusterId()),
+                unchecked);
+    }
+
+    private ReplicaSurvey surveyReplicas(Nodes nodes, NodeView view, PartitionQuery partitions) throws Exception {
+        // Read these right after the ISRs. A reassignment that ends in between looks like a missing replica.
+        partitions.addReassignments(connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+        return ReplicaSurvey.take(
+                connection, executor, nodes.running(), partitions, nodes.addressQueries, demandFor(view, partitions));
     }
 
     /** Other servers may ignore the replica ID of a request, so their followers aren't asked. */
@@ -198,29 +200,6 @@ public final class HealthQuery {
         return needsFollowers ? ReplicationProbe.Demand.TWO_SAMPLES : ReplicationProbe.Demand.ONE_SAMPLE;
     }
 
-    /** Returns the brokers whose diagnosis already explains why they didn't answer for their partitions. */
-    private static Set<Integer> diagnosedBrokers(
-            NodeDiagnosis nodes, List<NodeProblem> problems, List<Integer> listed) {
-        Set<Integer> diagnosed = new TreeSet<>(nodes.uncertainBrokers());
-        diagnosed.retainAll(listed);
-        diagnosed.addAll(NodeProblem.unusableBrokers(problems));
-        return diagnosed;
-    }
-
-    /** A broker's listener accepts the connection, but not a request for a vote. */
-    private static boolean leadsToBroker(Node endpoint, List<BrokerStatus> brokers) {
-        return brokers.stream()
-                .anyMatch(broker ->
-                        broker.responds() && LabCluster.leadsTo(broker.address(), Endpoint.address(endpoint)));
-    }
-
-    private static Map<Integer, ControllerPort> byVoter(Map<Node, PortState> controllerPorts) {
-        Map<Integer, ControllerPort> ports = new TreeMap<>();
-        controllerPorts.forEach((node, port) ->
-                ports.put(node.id(), new ControllerPort(Endpoint.address(node), port == PortState.OPEN)));
-        return ports;
-    }
-
     private static Optional<Unchecked> findHiddenTopics(LogDirQuery logDirs, PartitionQuery partitions) {
         Set<String> hidden = new TreeSet<>(logDirs.topicsOnDisk());
         hidden.removeAll(partitions.topics());
@@ -233,16 +212,16 @@ public final class HealthQuery {
                 Unchecked.of(hidden.size() + " of " + total + " topics", "the principal needs DESCRIBE on them"));
     }
 
-    private void addMinIsrs(PartitionQuery partitions, NodeDiagnosis nodes, List<Integer> serving, ReplicaSurvey survey)
+    private void addMinIsrs(PartitionQuery partitions, List<Integer> serving, ReplicaSurvey survey)
             throws InterruptedException {
         int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE);
 
         // If the brokers cap min ISR, a fully replicated partition meets it, and its value matters only after a loss.
         MinIsrCap cap = serving.isEmpty() ? MinIsrCap.UNKNOWN : MinIsrCap.query(admin, serving.get(0), timeoutMs);
-        Set<Integer> down = NodeProblem.downBrokers(nodes.problems());
         partitions.addMinIsrs(
                 partition -> cap != MinIsrCap.CAPPED
-                        || partition.liveIsr(down).size() < partition.replicas().size()
+                        || !partition.hasFullIsr()
+                        || !serving.containsAll(partition.isr())
                         || survey.hasSlowFollower(partition)
                         || nodeToRestart.isPresent(),
                 cap,
@@ -253,16 +232,18 @@ public final class HealthQuery {
 
     /** Kafka also assigns new replicas to fenced brokers, so these count too. */
     private InternalTopicQuery queryInternalTopics(
-            PartitionQuery partitions, LogDirQuery logDirs, NodeDiagnosis nodes, List<Integer> serving)
+            PartitionQuery partitions, LogDirQuery logDirs, List<Integer> listed, List<Integer> serving)
             throws InterruptedException {
 
         Set<String> existingTopics = new TreeSet<>(partitions.topics());
         existingTopics.addAll(logDirs.topicsOnDisk());
 
+        Set<Integer> brokers = new TreeSet<>(listed);
+        partitions.partitions().forEach(partition -> brokers.addAll(partition.replicas()));
+
         InternalTopicQuery query = new InternalTopicQuery(existingTopics);
         if (!serving.isEmpty() && partitions.isListed()) {
-            query.run(
-                    admin, serving.get(0), nodes.brokers().size(), connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+            query.run(admin, serving.get(0), brokers.size(), connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
         }
         unchecked.addAll(query.unchecked());
         return query;

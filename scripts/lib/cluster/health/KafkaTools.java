@@ -3,6 +3,7 @@ package scripts.lib.cluster.health;
 import java.nio.file.Path;
 import java.util.Optional;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.peers.BrokerSettings;
 
 /**
  * Writes the commands of Apache Kafka's tools that the advice contains, so that they run as printed. Kafka 4.2 renamed

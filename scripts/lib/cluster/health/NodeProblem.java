@@ -74,6 +74,11 @@ public record NodeProblem(Kind kind, int node, String location, String advice) {
                 "advertises an inter-broker address that refuses connections",
                 "advertise inter-broker addresses that refuse connections",
                 "correct the inter-broker address in advertised.listeners on node %d"),
+        MISMATCHED_SETTINGS(
+                "node",
+                "has settings that don't match another node's",
+                "have settings that don't match another node's",
+                "compare the settings of node %d with the other nodes'"),
         DEAD_VOTER("voter", "is dead", "are dead", "start node %d"),
         REPLACED_VOTER(
                 "voter",

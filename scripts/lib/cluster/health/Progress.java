@@ -1,5 +1,7 @@
 package scripts.lib.cluster.health;
 
+import java.util.Optional;
+
 /** How a node followed the metadata log while the health check watched it. */
 enum Progress {
     /** The node was alive after the check began, and has the whole log. */
@@ -10,6 +12,10 @@ enum Progress {
     SILENT,
     /** The quorum couldn't be watched. */
     UNKNOWN;
+
+    static Progress of(Optional<QuorumObservation> observation, int broker) {
+        return observation.map(seen -> seen.brokerProgressOf(broker)).orElse(UNKNOWN);
+    }
 
     boolean provesAlive() {
         return this == CAUGHT_UP || this == BEHIND;

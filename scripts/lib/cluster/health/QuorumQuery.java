@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.cli.Cli;
@@ -16,6 +14,7 @@ import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.observer.ClusterObserver;
+import scripts.lib.core.peers.PortKnocks;
 import scripts.lib.steps.findcontroller.ControllerResult;
 
 /** Watches the metadata quorum. If it has a leader, this also waits for proof that each node is alive. */
@@ -74,53 +73,34 @@ final class QuorumQuery {
         return unchecked;
     }
 
-    Progress progressOf(int node) {
-        return observation.map(seen -> seen.brokerProgressOf(node)).orElse(Progress.UNKNOWN);
+    /** The result is empty if the quorum couldn't be watched for long enough. */
+    Optional<QuorumObservation> observation() {
+        return observation;
     }
 
-    /** Names the cause of a voter's problem if its node has returned with another disk. */
-    NodeProblem explain(NodeProblem problem) {
-        int node = problem.node();
-        return observation
-                .map(QuorumObservation::last)
-                .filter(quorum -> problem.kind().isVoterProblem()
-                        && quorum.replacementOf(node).isPresent())
-                .map(quorum -> new NodeProblem(
-                        NodeProblem.Kind.REPLACED_VOTER,
-                        node,
-                        quorum.replica(node).directoryId().toString()))
-                .orElse(problem);
+    List<Node> endpoints() {
+        return endpoints;
     }
 
-    List<NodeProblem> findDuplicateIds() {
-        return observation.map(QuorumObservation::findDuplicateIds).orElse(List.of());
+    /** Starts to try further addresses, so that a firewall's silence passes during the other queries. */
+    void startKnocking(List<Node> addresses) {
+        firstKnocks.start(addresses);
     }
 
     /**
-     * The quorum learns a restarted voter's new address only after several seconds, but an election uses it at once.
-     */
-    void addAdvertisedEndpoints(QuorumHealth quorum, IntFunction<BrokerSettings> settings) {
-        List<Node> known = endpoints;
-        Stream<Node> further = quorum.liveVoters().stream()
-                .filter(voter -> voter != quorum.controller())
-                .flatMap(voter -> settings.apply(voter).advertisedControllerAddress(voter).stream())
-                .filter(address -> !known.contains(address));
-        endpoints = Stream.concat(further, known.stream()).toList();
-        firstKnocks.start(endpoints);
-    }
-
-    /**
-     * Returns how each known controller endpoint reacts to a connection. A voter may have started or stopped while it
+     * Returns how each of the controllers' addresses reacts to a connection. A voter may have started or stopped while
+     * it
      * was watched, so a refusal is tried again, and so is the port of a voter that isn't alive.
      */
-    Map<Node, PortState> controllerPorts(List<Integer> liveVoters) {
-        List<Node> doubtful = endpoints.stream()
-                .filter(node -> !liveVoters.contains(node.id()) || firstKnocks.stateOf(node) == PortState.CLOSED)
+    Map<Node, PortState> controllerPorts(List<Node> addresses, List<Integer> absentVoters) {
+        firstKnocks.start(addresses);
+        List<Node> doubtful = addresses.stream()
+                .filter(node -> absentVoters.contains(node.id()) || firstKnocks.stateOf(node) == PortState.CLOSED)
                 .toList();
         PortKnocks secondKnocks = new PortKnocks().start(doubtful);
 
         Map<Node, PortState> ports = new LinkedHashMap<>();
-        for (Node endpoint : endpoints) {
+        for (Node endpoint : addresses) {
             ports.put(endpoint, (doubtful.contains(endpoint) ? secondKnocks : firstKnocks).stateOf(endpoint));
         }
         return ports;
@@ -166,7 +146,8 @@ final class QuorumQuery {
         }
 
         Map<Integer, PortState> portsByVoter = new TreeMap<>();
-        controllerPorts(List.of()).forEach((voter, port) -> portsByVoter.put(voter.id(), port));
+        controllerPorts(endpoints, ClusterNodes.ids(endpoints))
+                .forEach((voter, port) -> portsByVoter.put(voter.id(), port));
         return QuorumHealth.lost(ClusterNodes.ids(voters), ClusterNodes.ids(none.responding()), portsByVoter, message);
     }
 }

@@ -13,7 +13,10 @@ record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey
     /** Only the forecast of a restart claims that the followers keep up, so only it needs the limits of that claim. */
     List<String> list(Optional<Integer> nodeToRestart) {
         List<String> notes = new ArrayList<>();
-        survey.addresses().assumption().ifPresent(notes::add);
+        survey.addresses().stream()
+                .flatMap(each -> each.assumption().stream())
+                .distinct()
+                .forEach(notes::add);
         aboutSlowFollowers().ifPresent(notes::add);
 
         List<PartitionReplicas> own = partitions.stream()

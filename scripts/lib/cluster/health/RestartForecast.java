@@ -33,6 +33,7 @@ public record RestartForecast(
         List<String> causes,
         List<Unchecked> unchecked) {
     private static final int MAX_LISTED_TOPICS = 8;
+    private static final int MAX_LISTED_CAUSES = 2;
 
     /** @throws Cli.Exit if the node wasn't found */
     public static RestartForecast of(ClusterHealth health, int node) {
@@ -87,7 +88,22 @@ public record RestartForecast(
             unchecked.add(
                     Unchecked.of("whether the slow links cause timeouts", "the restart is safe only if they don't"));
         }
-        return new RestartForecast(node, false, health, unwritable, List.of(), unchecked);
+        return new RestartForecast(node, false, health, unwritable, findCauses(health, node, unwritable), unchecked);
+    }
+
+    /** Returns the first mismatches that affect the replicas which remain in these partitions. */
+    private static List<String> findCauses(ClusterHealth health, int node, List<PartitionReplicas> unwritable) {
+        return health.mismatches().stream()
+                .filter(mismatch -> mismatch.node() != node && mismatch.peer() != node)
+                .filter(mismatch ->
+                        !mismatch.isToController() || node == health.quorum().controller())
+                .filter(mismatch -> unwritable.stream()
+                        .anyMatch(partition -> partition.isr().contains(mismatch.node())
+                                && (mismatch.isToController() || partition.isr().contains(mismatch.peer()))))
+                .map(mismatch -> Cli.printable(mismatch.describe()))
+                .distinct()
+                .limit(MAX_LISTED_CAUSES)
+                .toList();
     }
 
     private static void requireNode(ClusterHealth health, int node, List<Unchecked> unchecked) {
@@ -261,9 +277,7 @@ public record RestartForecast(
 
     private String describeRemainingVoters() {
         ImpactModel during = duringRestart();
-        ImpactModel withRightAddresses = health.model(health.downBrokers()).without(List.of(node));
-        boolean isSplit =
-                during.connectedVoters() < withRightAddresses.remainingVoters().size();
+        boolean isSplit = during.connectedVoters() < during.remainingVoters().size();
         return ", with " + during.connectedVoters() + " of " + during.voters().size() + " voters left"
                 + (isSplit ? " that can reach each other" : "");
     }

@@ -5,6 +5,7 @@ package scripts.lib.core.kafka;
 import static java.util.stream.Collectors.*;
 
 import java.util.*;
+import java.util.HashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
@@ -32,15 +33,31 @@ public final class ClusterNodes {
 
     /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
     public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
-        var response = admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(timeoutMs));
-        try {
-            return response.all().get().get(resource).entries().stream()
-                    .filter(entry -> entry.value() != null)
-                    .collect(toMap(ConfigEntry::name, ConfigEntry::value));
-        } catch (ExecutionException e) {
-            return Map.of();
+        return settings(admin, ConfigResource.Type.BROKER, List.of(broker), timeoutMs)
+                .get(broker);
+    }
+
+    /** Returns the configurations of several brokers or topics. One that can't be read is empty. */
+    public static <T> Map<T, Map<String, String>> settings(
+            Admin admin, ConfigResource.Type type, List<T> names, int timeoutMs) throws InterruptedException {
+        Map<ConfigResource, T> resources = names.stream()
+                .distinct()
+                .collect(toMap(name -> new ConfigResource(type, name.toString()), name -> name));
+        var responses = admin.describeConfigs(resources.keySet(), new DescribeConfigsOptions().timeoutMs(timeoutMs));
+
+        Map<T, Map<String, String>> settings = new HashMap<>();
+        for (var response : responses.values().entrySet()) {
+            Map<String, String> values;
+            try {
+                values = response.getValue().get().entries().stream()
+                        .filter(entry -> entry.value() != null)
+                        .collect(toMap(ConfigEntry::name, ConfigEntry::value));
+            } catch (ExecutionException e) {
+                values = Map.of();
+            }
+            settings.put(resources.get(response.getKey()), values);
         }
+        return settings;
     }
 
     /** Returns the topics that these brokers store, including those that the principal can't describe. */

@@ -26,9 +26,14 @@ public record ImpactModel(
     /** The connections that the first node opens to the second. The opposite direction is a separate link. */
     public record Link(int from, int to) {}
 
-    /** The links between nodes that are cut, and those that are slow enough to cause timeouts. */
-    public record LinkFaults(Set<Link> cut, Set<Link> slow) {
-        public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of());
+    /**
+     * The links between nodes that are cut, and those that are slow enough to cause timeouts.
+     *
+     * @param unfitForControl the links on which the first node's settings don't let it reach the second as a controller
+     * @param unfitForFetch the same for the second node as a partition's leader
+     */
+    public record LinkFaults(Set<Link> cut, Set<Link> slow, Set<Link> unfitForControl, Set<Link> unfitForFetch) {
+        public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of(), Set.of(), Set.of());
 
         /** This is far below every timeout of a local cluster. */
         private static final int MAX_HARMLESS_DELAY_MS = 200;
@@ -65,7 +70,7 @@ public record ImpactModel(
                         .filter(other -> other != node)
                         .forEach(other -> cut.addAll(List.of(new Link(node, other), new Link(other, node))));
             }
-            return new LinkFaults(cut, slow);
+            return new LinkFaults(cut, slow, Set.of(), Set.of());
         }
     }
 
@@ -77,7 +82,8 @@ public record ImpactModel(
 
     /** Returns the worst case, in which every request on a slow link times out. */
     public ImpactModel withSlowLinksCut() {
-        LinkFaults worstCase = new LinkFaults(union(links.cut, links.slow), Set.of());
+        LinkFaults worstCase =
+                new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch);
         return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
     }
 
@@ -133,7 +139,10 @@ public record ImpactModel(
 
     /** Counts the first replica, which is the leader, and the replicas that can fetch from it. */
     private int countFollowing(List<Integer> replicas) {
-        return (int) replicas.stream().filter(id -> !isCut(id, replicas.get(0))).count();
+        return (int) replicas.stream()
+                .map(id -> new Link(id, replicas.get(0)))
+                .filter(link -> !links.cut.contains(link) && !links.unfitForFetch.contains(link))
+                .count();
     }
 
     private List<Integer> possibleControllers() {
@@ -158,8 +167,9 @@ public record ImpactModel(
         return voterCount * 2 > voters.size();
     }
 
+    /** Returns true if a node can't reach the other node's controller. */
     private boolean isCut(int from, int to) {
-        return links.cut.contains(new Link(from, to));
+        return links.cut.contains(new Link(from, to)) || links.unfitForControl.contains(new Link(from, to));
     }
 
     private static <T> Set<T> union(Collection<T> first, Collection<T> second) {

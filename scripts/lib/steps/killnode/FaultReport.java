@@ -74,7 +74,10 @@ final class FaultReport implements Injector.Listener {
             case STOP -> "stopped";
             default -> mode.lastingState.toString();
         };
-        printResult(node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
+        if (done.isConfirmed()) {
+            printResult(
+                    node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
+        }
         var event = Output.ordered("node", node.id(), "name", node.name(), "mode", mode.toString());
         event.putAll(
                 Output.ordered("runtime", runtime.name(), "at", done.at().toString(), "confirmed", done.isConfirmed()));
@@ -86,12 +89,6 @@ final class FaultReport implements Injector.Listener {
                     "Warning: %s didn't shut down in time, so Docker killed it. If a shell script starts Kafka, it"
                             + " must use 'exec' to pass the signal on.",
                     node.name());
-        }
-        if (!done.isConfirmed()) {
-            output.say(
-                    "Warning: nothing shows yet that the kill command has affected %s. Either the command had no"
-                            + " effect, or it takes effect later.",
-                    node.label());
         }
     }
 

@@ -2,6 +2,7 @@ package scripts.lib.steps.killnode;
 
 import static java.util.stream.Collectors.joining;
 import static scripts.lib.core.util.ExitCodes.FAILED;
+import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.REFUSED;
 
 import java.time.Duration;
@@ -22,7 +23,9 @@ import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.observer.ClusterObserver;
 import scripts.lib.core.util.Await;
 import scripts.lib.core.util.ExitCodes.Exit;
 
@@ -120,6 +123,33 @@ public final class Injector {
         } catch (Exception e) {
             Exit exit = Failures.toExit(e, clients.clusterName());
             return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
+        }
+    }
+
+    /** Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow. */
+    void awaitRejoining(List<Target> nodes) throws Exception {
+        awaitResponses(nodes);
+        if (nodes.isEmpty()) {
+            return;
+        }
+
+        try (ClusterObserver observer = ClusterObserver.open(
+                clientsFor(runtime.kind() == RuntimeKind.EXTERNAL ? List.of() : runtime.nodes()),
+                ClusterObserver.Scope.QUORUM)) {
+            ClusterState state = observer.await(
+                    now -> now.isConclusive() && nodes.stream().noneMatch(node -> node.isLeftOutIn(now)),
+                    clients.timeout());
+            for (Target node : nodes) {
+                if (node.isLeftOutIn(state)) {
+                    throw new Exit(
+                            MISSED,
+                            node.name()
+                                    + " is running, but hasn't rejoined the quorum within --timeout. Check its log, or"
+                                    + " run './jbang health'.");
+                }
+            }
+        } catch (Contact.Unreachable noBroker) {
+            // Dedicated controllers must be able to start before the first broker.
         }
     }
 

@@ -1,6 +1,7 @@
 package scripts.lib.steps.killnode;
 
 import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
+import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
 import static scripts.lib.core.util.ExitCodes.USAGE;
 
@@ -38,7 +39,7 @@ import scripts.lib.core.util.ExitCodes.Exit;
                     + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
                     + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
             "",
-            "start-node restores nodes after any of these faults, and waits until they respond."
+            "start-node restores nodes after any of these faults, and waits until they have rejoined the cluster."
         },
         customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
 public class KillNodeCommand implements Callable<Integer> {
@@ -83,7 +84,7 @@ public class KillNodeCommand implements Callable<Integer> {
     @Option(names = "--restore", description = "Restore the nodes instead of injecting a fault, as start-node does.")
     boolean restore;
 
-    @Option(names = "--no-wait", description = "Don't wait for the restored nodes to respond.")
+    @Option(names = "--no-wait", description = "Don't wait for the restored nodes.")
     boolean noWait;
 
     @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
@@ -136,9 +137,8 @@ public class KillNodeCommand implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
-        Duration effectTimeout = lasting == null
-                ? FaultRequest.EFFECT_TIMEOUT
-                : Collections.min(List.of(lasting, FaultRequest.EFFECT_TIMEOUT));
+        Duration effectTimeout =
+                lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
         FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
@@ -148,7 +148,9 @@ public class KillNodeCommand implements Callable<Integer> {
             plan.describeDryRun().forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
         } else if (lasting == null) {
-            report.printImpact(injector.inject(fault, report));
+            Injector.Injection injection = injector.inject(fault, report);
+            report.printImpact(injection);
+            requireEffect(injection);
         } else {
             injectForAWhile(injector, fault, report);
         }
@@ -164,8 +166,9 @@ public class KillNodeCommand implements Callable<Integer> {
             throw new Exit(USAGE, "--for needs --start-command to restart the node.");
         }
 
+        Injector.Injection injection;
         try {
-            Injector.Injection injection = injector.inject(fault, report);
+            injection = injector.inject(fault, report);
             report.printImpact(injection);
 
             // The wait for evidence must not prolong the fault.
@@ -176,7 +179,20 @@ public class KillNodeCommand implements Callable<Integer> {
             injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
-        injector.awaitResponses(noWait ? List.of() : injector.affected());
+        injector.awaitRejoining(noWait ? List.of() : injector.affected());
+        requireEffect(injection);
+    }
+
+    private static void requireEffect(Injector.Injection injection) {
+        for (Injector.Done done : injection.done()) {
+            if (!done.isConfirmed()) {
+                throw new Exit(
+                        MISSED,
+                        "Nothing shows that the kill command has affected "
+                                + done.node().label()
+                                + ". Check the command. If it takes effect later, increase --timeout and any --for.");
+            }
+        }
     }
 
     private void restoreNodes(Injector injector, List<Target> nodes, FaultReport report) throws Exception {
@@ -193,7 +209,7 @@ public class KillNodeCommand implements Callable<Integer> {
         } else {
             injector.restore(failed, report);
             try {
-                injector.awaitResponses(noWait ? List.of() : nodes);
+                injector.awaitRejoining(noWait ? List.of() : nodes);
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }

@@ -3,7 +3,6 @@ package scripts.lib.steps.killnode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
@@ -14,9 +13,11 @@ import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.kafka.QuorumStatus;
 import scripts.lib.core.observer.ClusterObserver;
+import scripts.lib.core.peers.Mismatch;
 
 /** Compares the cluster without the nodes that are already gone, and the cluster without the targets too. */
 public record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
@@ -53,64 +54,85 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
                 && (state.isConclusive() || (state.status().isLeaderless() && !mayElect));
     }
 
-    /** A dedicated controller that has just failed still has a recent fetch, and its port may be out of reach. */
+    /** A node that has just failed still has a recent fetch, and a running node's port may be out of reach. */
     private static boolean isInDoubt(Target node, ClusterState state) {
         boolean seemsAlive = state.activeQuorum()
                 .filter(quorum -> quorum.timeMs() >= 0 && quorum.followers().contains(node.id()))
                 .isPresent();
         return node.state() == Target.State.UNKNOWN
-                && !node.isBroker()
-                && seemsAlive
+                && (!node.isBroker() || state.portOf(node.id()).hasFailed())
+                && (seemsAlive
+                        || (state.activeQuorum().isPresent() && state.running().contains(node.id())))
                 && !state.seenFetching().contains(node.id());
     }
 
     private Plan predict(FaultRequest fault, List<Target> targets, ClusterState state, Contact contact)
             throws InterruptedException {
-        List<Integer> gone = idsOf(node -> node.isGoneIn(state));
-        ImpactModel before = modelOf(state).without(gone);
-        ImpactModel after = before.without(Target.ids(targets));
-
-        Effect denied = new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of());
-        List<Effect> effects =
-                new ArrayList<>(List.of(state.status() == QuorumStatus.DENIED ? denied : quorumEffect(after)));
-        if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
-            String sentence = "The links between the remaining nodes can't be checked.";
-            effects.add(new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
-        }
-
+        List<Integer> failing = Target.ids(targets);
+        List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !node.isGoneIn(state));
         Node broker = state.usableBrokers().stream().findFirst().orElse(contact.node());
+        PeerQuery peers = new PeerQuery(state, failing);
+
+        List<Mismatch> mismatches = List.of();
+        List<Effect> effects = new ArrayList<>();
         try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, broker), contact)) {
             ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
-            List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !gone.contains(node.id()));
-            TopicForecast topics =
-                    TopicForecast.query(client.admin(), liveBrokers, Target.ids(targets), clients.timeoutMs());
+            mismatches = peers.findMismatches(client.admin(), liveBrokers, clients.timeoutMs());
+            TopicForecast topics = TopicForecast.query(client.admin(), liveBrokers, failing, clients.timeoutMs());
             List<Integer> listed = ClusterNodes.ids(state.brokers());
             if (topics.partitions().stream()
                     .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
-                effects.addAll(topics.effects(before, after));
+                ImpactModel before = modelOf(state, mismatches);
+                effects.addAll(topics.effects(before, before.without(failing)));
+                topics.unreachableLeaders(before.without(failing), findOutOfReach(state))
+                        .ifPresent(effects::add);
             } else {
                 effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
             }
         } catch (ExecutionException e) {
             effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
         }
+
+        ImpactModel after = modelOf(state, mismatches).without(failing);
+        effects.addAll(0, quorumEffects(state, after));
         return new Plan(
-                fault, targets, effects, before.controller(), contact.view().clusterId());
+                fault, targets, effects, after.controller(), contact.view().clusterId());
+    }
+
+    /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
+    private List<Integer> findOutOfReach(ClusterState state) {
+        return idsOf(node ->
+                state.portOf(node.id()) == PortState.REJECTS || (node.isGoneIn(state) && isFetching(node, state)));
+    }
+
+    private static boolean isFetching(Target node, ClusterState state) {
+        return node.state() == Target.State.UNKNOWN && state.seenFetching().contains(node.id());
+    }
+
+    private List<Effect> quorumEffects(ClusterState state, ImpactModel after) {
+        if (state.status() == QuorumStatus.DENIED) {
+            return List.of(new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of()));
+        } else if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
+            String sentence = "The links between the remaining nodes can't be checked.";
+            return List.of(quorumEffect(after), new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
+        }
+        return List.of(quorumEffect(after));
     }
 
     /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
-    private ImpactModel modelOf(ClusterState state) {
-        var faults = links.orElse(ImpactModel.LinkFaults.NONE);
+    private ImpactModel modelOf(ClusterState state, List<Mismatch> mismatches) {
+        var faults = Mismatch.addTo(links.orElse(ImpactModel.LinkFaults.NONE), mismatches);
         List<Integer> voters = idsOf(Target::isVoter);
+        List<Integer> gone = idsOf(node -> node.isGoneIn(state));
+        List<Integer> notVoting = idsOf(node -> node.isGoneIn(state) && !isFetching(node, state));
         return switch (state.status()) {
             case ACTIVE -> {
                 QuorumSample quorum = state.sample().orElseThrow();
-                yield new ImpactModel(
-                        quorum.voterIds(), quorum.caughtUp(), quorum.leader(), Set.of(), Set.of(), faults);
+                yield new ImpactModel(quorum.voterIds(), quorum.caughtUp(), quorum.leader(), notVoting, gone, faults);
             }
             case DENIED, UNSUPPORTED ->
-                new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, Set.of(), Set.of(), faults);
-            default -> new ImpactModel(voters, voters, ImpactModel.NONE, Set.of(), Set.of(), faults);
+                new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, gone, faults);
+            default -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, gone, faults);
         };
     }
 
@@ -118,8 +140,10 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
         long left = after.connectedVoters();
         int voters = after.voters().size();
         List<Object> counts = List.of(left, voters);
+        String obstacle =
+                after.links().cut().isEmpty() ? " able to reach each other" : " connected despite the cut links";
         String remaining = "With this fault, " + left + " of " + voters + " voters remain" + (left == 1 ? "s" : "")
-                + (left < after.remainingVoters().size() ? " connected despite the cut links" : "");
+                + (left < after.remainingVoters().size() ? obstacle : "");
 
         if (after.controller() == ImpactModel.ZOOKEEPER) {
             String sentence = "The cluster reports no KRaft quorum.";

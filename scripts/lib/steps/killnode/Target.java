@@ -22,8 +22,8 @@ public record Target(int id, String name, String host, int port, String roles, S
     }
 
     /**
-     * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall may hide a
-     * controller's port from this machine, but it doesn't refuse connections.
+     * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall or a load
+     * balancer may hide a controller's port from this machine.
      */
     boolean isGoneIn(ClusterState cluster) {
         if (state != State.UNKNOWN) {
@@ -31,8 +31,21 @@ public record Target(int id, String name, String host, int port, String roles, S
         }
 
         PortState seen = cluster.portOf(id);
-        return seen == PortState.CLOSED
-                || (seen.hasFailed() && !cluster.hiddenControllers().contains(id));
+        boolean isHidden = seen == PortState.CLOSED
+                ? !isBroker() && cluster.seenFetching().contains(id)
+                : cluster.hiddenControllers().contains(id);
+        return seen.hasFailed() && !isHidden;
+    }
+
+    /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
+    boolean isLeftOutIn(ClusterState cluster) {
+        boolean isFenced = cluster.brokers().stream().anyMatch(broker -> broker.id() == id && broker.isFenced());
+        boolean isNew = isBroker() || cluster.seenFetching().contains(id);
+        return cluster.activeQuorum()
+                .filter(quorum -> isFenced
+                        || !isNew
+                        || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                .isPresent();
     }
 
     Node toNode() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -27,8 +28,10 @@ import scripts.lib.core.util.Phrases;
  *
  * @param gaps the effects that describe missing evidence
  * @param unclean the topics that allow unclean elections
+ * @param unlisted the in-sync brokers that have no address for this client
  */
-record TopicForecast(List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean) {
+record TopicForecast(
+        List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean, Set<Integer> unlisted) {
     private static final int MAX_LISTED_TOPICS = 10;
 
     /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
@@ -51,14 +54,20 @@ record TopicForecast(List<PartitionReplicas> partitions, List<Effect> gaps, Set<
 
         MinIsrs minIsrs = withDefaults(admin, MinIsrs.query(admin, names, timeoutMs), liveBrokers, gaps);
         List<PartitionReplicas> partitions = new ArrayList<>();
+        Set<Integer> unlisted = new TreeSet<>();
         for (TopicDescription topic :
                 new TreeMap<>(admin.describeTopics(names).allTopicNames().get()).values()) {
-            topic.partitions().forEach(partition -> partitions.add(PartitionReplicas.of(topic.name(), partition)));
+            for (var partition : topic.partitions()) {
+                partitions.add(PartitionReplicas.of(topic.name(), partition));
+                partition.isr().stream()
+                        .filter(node -> node.isEmpty() && partition.isr().size() > 1)
+                        .forEach(node -> unlisted.add(node.id()));
+            }
         }
 
         MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
         partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-        return new TopicForecast(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection));
+        return new TopicForecast(partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection), unlisted);
     }
 
     /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
@@ -96,6 +105,24 @@ record TopicForecast(List<PartitionReplicas> partitions, List<Effect> gaps, Set<
         uncleanElections(before, after).ifPresent(effects::add);
         effects.addAll(gaps);
         return effects;
+    }
+
+    /** Kafka replaces a leader with the first in-sync replica, whether or not clients can reach that broker. */
+    Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> outOfReach) {
+        List<TopicPartition> atRisk = partitions.stream()
+                .filter(each -> after.downBrokers().contains(each.leader()) && !outOfReach.contains(each.leader()))
+                .filter(each -> each.replicas().stream()
+                        .filter(id -> each.isr().contains(id)
+                                && (outOfReach.contains(id)
+                                        || !after.downBrokers().contains(id)))
+                        .limit(1)
+                        .anyMatch(next -> outOfReach.contains(next) || unlisted.contains(next)))
+                .map(PartitionReplicas::partition)
+                .toList();
+        String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
+        String sentence = "This client can't reach the next leader of " + names + ".";
+        return Optional.of(new Effect(Effect.Risk.HARM, sentence, "unreachable-leader", List.of(names)))
+                .filter(unused -> !atRisk.isEmpty());
     }
 
     private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {

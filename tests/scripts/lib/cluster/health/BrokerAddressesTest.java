@@ -13,24 +13,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.peers.BrokerSettings;
 
 /** Checks what follows from the addresses between the brokers. */
 class BrokerAddressesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "all accept,           10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN OPEN,       0, false, false",
-        "one refuses,          10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN CLOSED,     0, true,  false",
-        "a follower fetches,   10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN CLOSED,     3, false, false",
-        "two refuse,           10.0.0.1 10.0.0.2 10.0.0.3,  OPEN CLOSED CLOSED,   0, false, true",
-        "another is filtered,  10.0.0.1 10.0.0.2 10.0.0.3,  OPEN NO_ROUTE CLOSED, 0, false, true",
-        "one is filtered,      10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN NO_ROUTE,   0, false, true",
-        "a name is unknown,    10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN UNKNOWN,    0, false, true",
-        "an address is shared, 10.0.0.1 10.0.0.2 10.0.0.2,  OPEN OPEN OPEN,       0, false, true",
-        "one is on loopback,   10.0.0.1 10.0.0.2 127.0.0.1, OPEN OPEN OPEN,       0, false, true",
-        "one is hidden,        10.0.0.1 10.0.0.2,           OPEN CLOSED,          0, false, true"
+        "all accept,           10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN OPEN,       0, '',  false",
+        "one refuses,          10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN CLOSED,     0, 3,   false",
+        "a follower fetches,   10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN CLOSED,     3, '',  false",
+        "two refuse,           10.0.0.1 10.0.0.2 10.0.0.3,  OPEN CLOSED CLOSED,   0, 2 3, false",
+        "all refuse,           10.0.0.1 10.0.0.2 10.0.0.3,  CLOSED CLOSED CLOSED, 0, '',  true",
+        "only loopback works,  127.0.0.1 10.0.0.2 10.0.0.3, OPEN CLOSED CLOSED,   0, '',  true",
+        "another is filtered,  10.0.0.1 10.0.0.2 10.0.0.3,  OPEN NO_ROUTE CLOSED, 0, 3,   true",
+        "one is filtered,      10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN NO_ROUTE,   0, '',  true",
+        "a name is unknown,    10.0.0.1 10.0.0.2 10.0.0.3,  OPEN OPEN UNKNOWN,    0, '',  true",
+        "an address is shared, 10.0.0.1 10.0.0.2 10.0.0.2,  OPEN OPEN OPEN,       0, '',  true",
+        "one is on loopback,   10.0.0.1 10.0.0.2 127.0.0.1, OPEN OPEN OPEN,       0, '',  true",
+        "one is hidden,        10.0.0.1 10.0.0.2,           OPEN CLOSED,          0, 2,   true"
     })
     void judgesThePorts(
-            String situation, String hosts, String states, int fetchedFrom, boolean isProblem, boolean isAssumed) {
+            String situation, String hosts, String states, int fetchedFrom, String expected, boolean isAssumed) {
         Map<Node, PortState> ports = new LinkedHashMap<>();
         List<String> hostList = List.of(hosts.split(" "));
         for (String state : states.split(" ", -1)) {
@@ -41,7 +44,8 @@ class BrokerAddressesTest {
 
         List<Integer> faulty =
                 addresses.problems().stream().map(NodeProblem::node).toList();
-        assertEquals(isProblem ? List.of(3) : List.of(), faulty, situation);
+        assertEquals(
+                expected, String.join(" ", faulty.stream().map(String::valueOf).toList()), situation);
         assertEquals(isAssumed, addresses.assumption().isPresent(), situation);
     }
 
@@ -70,7 +74,8 @@ class BrokerAddressesTest {
                         "SSL"),
                 Set.of());
 
-        Optional<Node> address = settings.interBrokerAddress(new Node(1, "client", 9092));
+        Optional<Node> address = settings.advertisedAddress(
+                new Node(1, "client", 9092), settings.needForReplication().listener());
 
         assertEquals(expected, address.map(Endpoint::address).orElse("unknown"));
     }

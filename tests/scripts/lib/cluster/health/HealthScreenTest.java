@@ -50,6 +50,7 @@ class HealthScreenTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 Set.of(),
                 List.of());
     }
@@ -89,6 +90,7 @@ class HealthScreenTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 Set.of(),
                 List.of());
     }
@@ -191,6 +193,7 @@ class HealthScreenTest {
                     List.of(),
                     unchecked,
                     Optional.empty(),
+                    List.of(),
                     Set.of(),
                     List.of());
 

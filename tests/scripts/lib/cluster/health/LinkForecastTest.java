@@ -47,6 +47,7 @@ class LinkForecastTest {
                 List.of(),
                 List.of(),
                 links,
+                List.of(),
                 Set.of(),
                 List.of());
     }

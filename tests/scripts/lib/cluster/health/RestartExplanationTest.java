@@ -38,6 +38,7 @@ class RestartExplanationTest {
                 List.of(),
                 unchecked,
                 Optional.of(links),
+                List.of(),
                 Set.of(),
                 List.of());
         return RestartForecast.of(health, node);

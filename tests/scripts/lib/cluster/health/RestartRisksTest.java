@@ -80,6 +80,7 @@ class RestartRisksTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                List.of(),
                 Set.of(),
                 List.of());
     }

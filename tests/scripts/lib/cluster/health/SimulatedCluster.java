@@ -132,6 +132,7 @@ final class SimulatedCluster {
                 List.of(),
                 unchecked,
                 Optional.empty(),
+                List.of(),
                 Set.of(),
                 List.of());
     }

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.kafka.PortState;
+import scripts.lib.core.peers.Peers;
+import scripts.lib.core.peers.VoterPorts;
 
 /** Checks what follows from the voters' controller ports. Voter 1 is the leader. */
 class VoterAddressesTest {
@@ -39,9 +41,8 @@ class VoterAddressesTest {
             voters.add(id);
             ports.put(new Node(id, "host" + id, 9093), PortState.valueOf(state));
         }
-        QuorumHealth quorum = new QuorumHealth(1, voters, voters, List.of(), "");
 
-        VoterAddresses addresses = new VoterAddresses(quorum, ports);
+        VoterAddresses addresses = addressesOf(voters, ports);
 
         assertEquals(faulty, nodesOf(addresses), situation);
         assertEquals(isAssumed, addresses.assumption().isPresent(), situation);
@@ -60,7 +61,7 @@ class VoterAddressesTest {
         }
         List<Integer> voters = List.of(1, 2, 3);
 
-        var addresses = new VoterAddresses(new QuorumHealth(1, voters, voters, List.of(), ""), ports);
+        var addresses = addressesOf(voters, ports);
 
         assertEquals(faulty, nodesOf(addresses));
         assertEquals(faulty.isEmpty(), canRestart(addresses, 1));
@@ -76,7 +77,11 @@ class VoterAddressesTest {
             ports.put(new Node(id, "host" + id, 9093), id == 3 ? third : PortState.OPEN);
         }
 
-        assertEquals(faulty, nodesOf(new VoterAddresses(new QuorumHealth(1, voters, voters, List.of(), ""), ports)));
+        assertEquals(faulty, nodesOf(addressesOf(voters, ports)));
+    }
+
+    private static VoterAddresses addressesOf(List<Integer> voters, Map<Node, PortState> ports) {
+        return new VoterAddresses(new QuorumHealth(1, voters, voters, List.of(), ""), new VoterPorts(1, voters, ports));
     }
 
     private static String nodesOf(VoterAddresses addresses) {
@@ -86,6 +91,9 @@ class VoterAddressesTest {
     }
 
     private static boolean canRestart(VoterAddresses addresses, int node) {
+        List<Integer> voters = addresses.quorum().voters();
+        Map<Node, PortState> ports = addresses.ports().ports();
+        var peers = new Peers(1, voters, voters, List.copyOf(ports.keySet()), Map.of());
         var health = new ClusterHealth(
                 addresses.quorum(),
                 List.of(),
@@ -96,6 +104,7 @@ class VoterAddressesTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
+                peers.findMismatches(ports),
                 Set.of(),
                 List.of());
         return RestartForecast.of(health, node).exitCode() == Cli.OK;

@@ -140,19 +140,19 @@ class FaultForecastTest {
 
     @Test
     void aCutLinkBetweenTheRemainingVotersCostsTheQuorum() throws Exception {
-        links = Optional.of(new ImpactModel.LinkFaults(between(1, 3), Set.of()));
+        links = Optional.of(new ImpactModel.LinkFaults(between(1, 3), Set.of(), Set.of(), Set.of()));
 
         assertSays(forecast(2), "1 of 3 voters remains connected despite the cut links, so the quorum is lost.");
     }
 
     @Test
     void aSlowLinkIsHarmfulOnlyIfItsFailureWouldBe() throws Exception {
-        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 3)));
+        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 3), Set.of(), Set.of()));
         assertEffects(forecast(2), "slow HARM", "partitions", "slow-links HARM");
         assertEffects(forecast(3), "holds", "partitions");
 
         brokers.voters = List.of(2);
-        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 2)));
+        links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 2), Set.of(), Set.of()));
         assertEffects(forecast(3), "holds", "partitions", "slow-links");
     }
 

@@ -203,7 +203,7 @@ class KillNodeTest {
         var partitions = topics.stream()
                 .flatMap(topic -> topic.partitions().stream().map(info -> PartitionReplicas.of(topic.name(), info)))
                 .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), MinIsrCap.CAPPED));
-        Effect effect = new TopicForecast(partitions.toList(), List.of(), Set.of())
+        Effect effect = new TopicForecast(partitions.toList(), List.of(), Set.of(), Set.of())
                 .effects(before, after)
                 .get(0);
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");

@@ -1,4 +1,4 @@
-package scripts.lib.cluster.health;
+package scripts.lib.core.peers;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import scripts.lib.core.util.AwakeClock;
 import scripts.lib.core.util.Daemons;
 
 /** Tries ports in parallel and in the background. It doesn't send a request, so no login can fail. */
-final class PortKnocks {
+public final class PortKnocks {
     /** A firewall often drops the attempt, and that must not delay the result noticeably. */
     private static final Duration PATIENCE = Duration.ofMillis(800);
 
@@ -23,7 +23,7 @@ final class PortKnocks {
     private record Knock(CompletableFuture<PortState> result, long deadlineNanos) {}
 
     /** Starts an attempt for each endpoint that hasn't had one. */
-    PortKnocks start(Collection<Node> endpoints) {
+    public PortKnocks start(Collection<Node> endpoints) {
         for (Node endpoint : endpoints) {
             knocks.computeIfAbsent(
                     endpoint,
@@ -35,7 +35,7 @@ final class PortKnocks {
     }
 
     /** Waits for the result of an attempt that has been started. It is UNKNOWN if the host's name doesn't exist. */
-    PortState stateOf(Node endpoint) {
+    public PortState stateOf(Node endpoint) {
         Knock knock = knocks.get(endpoint);
         long remainingNanos = knock.deadlineNanos - AwakeClock.nanoTime();
         return knock.result

@@ -1,4 +1,4 @@
-package scripts.lib.cluster.health;
+package scripts.lib.core.peers;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -9,14 +9,14 @@ import org.apache.kafka.common.Node;
 import scripts.lib.core.kafka.PortState;
 
 /** Debian and other systems map a machine's own name to loopback, while the other machines get its real address. */
-final class LoopbackNames {
+public final class LoopbackNames {
     /** These hosts mean the same on every machine. */
     private static final Pattern LITERAL = Pattern.compile("(?i)localhost|[\\d.]+|.*:.*");
 
     private LoopbackNames() {}
 
     /** Returns true if a refusal may only be the result of this machine's own view of the host's name. */
-    static boolean explainsRefusal(Node endpoint, Map<Node, PortState> ports) {
+    public static boolean explainsRefusal(Node endpoint, Map<Node, PortState> ports) {
         if (ports.get(endpoint) != PortState.CLOSED
                 || LITERAL.matcher(endpoint.host()).matches()) {
             return false;
@@ -29,7 +29,7 @@ final class LoopbackNames {
     }
 
     /** Call this only for a host that has been tried, so that its address is cached. */
-    static boolean isLoopback(String host) {
+    public static boolean isLoopback(String host) {
         try {
             return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
         } catch (UnknownHostException e) {

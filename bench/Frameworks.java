@@ -5,7 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES Relay.java RelayRun.java RelayResult.java RelayTable.java IndependentCount.java
-//DESCRIPTION Runs crash-test on the relays in examples/relays, and updates docs/results/frameworks.md
+//DESCRIPTION Runs crash-test on the relays in examples/relays, and updates docs/findings/frameworks.md
 
 package bench;
 

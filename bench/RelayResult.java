@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** One line of the data file, which describes one run of a relay. */
 record RelayResult(Map<String, Object> fields) {
-    private static final Path FILE = Path.of("docs/results/frameworks.jsonl");
+    private static final Path FILE = Path.of("docs/findings/frameworks.jsonl");
 
     static List<RelayResult> readAll() throws IOException {
         List<RelayResult> results = new ArrayList<>();

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Generates the table of docs/results/frameworks.md from the data file. */
+/** Generates the table of docs/findings/frameworks.md from the data file. */
 final class RelayTable {
-    private static final Path PAGE = Path.of("docs/results/frameworks.md");
+    private static final Path PAGE = Path.of("docs/findings/frameworks.md");
     private static final String FIRST_HEADING = "| Framework |";
 
     /** Each column covers the faults whose titles start in one of these ways, and names the last of them. */

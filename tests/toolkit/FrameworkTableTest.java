@@ -21,8 +21,8 @@ import support.Repository;
 @Tag("slow")
 @Tag("processes")
 class FrameworkTableTest {
-    private static final String PAGE = "docs/results/frameworks.md";
-    private static final String DATA = "docs/results/frameworks.jsonl";
+    private static final String PAGE = "docs/findings/frameworks.md";
+    private static final String DATA = "docs/findings/frameworks.jsonl";
     private static final String CATALOG = "examples/relays/relays.json";
 
     @TempDir

@@ -59,7 +59,7 @@ final class CommitDiagnosis {
                 .filter(interval -> !history.hasHttpInput())
                 .map(interval -> "It commits automatically, about every " + Math.round(interval.toMillis() / 1e3)
                         + " s, and those commits include unfinished records. Turn them off (enable.auto.commit=false),"
-                        + " or let them cover only the records whose work is done. docs/results/frameworks.md lists"
+                        + " or let them cover only the records whose work is done. docs/findings/frameworks.md lists"
                         + " safe settings for common frameworks.")
                 .orElse(usualAdvice);
         return new Conclusion(committed + when + " " + advice, Mechanism.EARLY_COMMIT);

@@ -49,7 +49,7 @@ class FrameworksTest {
     Path directory;
 
     private static List<String> documented(String program) throws Exception {
-        return new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/frameworks.md", program));
+        return new ArrayList<>(DocumentsTest.crashTestArguments("docs/findings/frameworks.md", program));
     }
 
     /** A low rate needs much less CPU time. These tests don't look for races, which it could hide. */

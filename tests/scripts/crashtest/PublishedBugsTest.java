@@ -19,7 +19,7 @@ import support.TestCluster;
 import toolkit.DocumentsTest;
 
 /**
- * Runs each command of docs/results/published-bugs.md with the affected and with the fixed library. These runs repeat
+ * Runs each command of docs/findings/published-bugs.md with the affected and with the fixed library. These runs repeat
  * faults and verdicts that CrashTestVerdictsTest covers, so they are soak tests.
  */
 @Tag("releases")
@@ -63,7 +63,7 @@ class PublishedBugsTest {
 
     @Test
     void theStallOfSpringsAsynchronousListenerFailsTheRun() throws Exception {
-        List<String> arguments = DocumentsTest.crashTestArguments("docs/results/new-bugs.md", "SpringAsync.java");
+        List<String> arguments = DocumentsTest.crashTestArguments("docs/findings/new-bugs.md", "SpringAsync.java");
 
         CrashTestOutcome run =
                 CrashTestOutcome.run(directory.resolve("run"), arguments).exits(Cli.ANOMALY);
@@ -73,7 +73,7 @@ class PublishedBugsTest {
 
     private CrashTestOutcome run(Examples.PublishedBug bug, String version) throws Exception {
         List<String> arguments =
-                new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/published-bugs.md", bug.script()));
+                new ArrayList<>(DocumentsTest.crashTestArguments("docs/findings/published-bugs.md", bug.script()));
         arguments.set(arguments.indexOf("-Dversion=" + bug.affected()), "-Dversion=" + version);
         return CrashTestOutcome.run(directory.resolve("run"), arguments);
     }

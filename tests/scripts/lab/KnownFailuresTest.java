@@ -25,7 +25,7 @@ import support.AvoidsDefaultPorts;
 import support.TestCluster;
 import support.TestOrder;
 
-/** Runs the commands of docs/results/known-failures.md, both where the failure occurs and where it is fixed. */
+/** Runs the commands of docs/findings/known-failures.md, both where the failure occurs and where it is fixed. */
 @Tag("lab")
 @AvoidsDefaultPorts
 @Order(TestOrder.BEFORE_SHARED_CLUSTER)

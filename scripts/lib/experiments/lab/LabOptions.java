@@ -53,7 +53,7 @@ public final class LabOptions {
                 + " power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open and slow-link. See"
                 + " docs/guides/scenarios.md. These scenarios reproduce known Kafka failures: last-replica-standing,"
                 + " late-abort, late-commit, hanging-transaction, disruptive-voter, stale-controller and"
-                + " kill-and-power-cut. See docs/results/known-failures.md.")
+                + " kill-and-power-cut. See docs/findings/known-failures.md.")
     public String scenarioName;
 
     @Mixin

@@ -27,7 +27,7 @@ class ProgramTableTest {
     private static final ListedProgram SAFE = new ListedProgram("safe", "cat {topic}");
     private static final ListedProgram LOSSY = new ListedProgram("hasty | 1", "cat {topic} -1");
 
-    /** The number of complete runs that docs/results/clients.md states for each cell of its table. */
+    /** The number of complete runs that docs/findings/clients.md states for each cell of its table. */
     private static final int DOCUMENTED_RUNS = 3;
 
     @TempDir
@@ -81,9 +81,9 @@ class ProgramTableTest {
 
     @Test
     void documentedTableMatchesStoredResults() throws Exception {
-        String docs = Files.readString(Repository.ROOT.resolve("docs/results/clients.md"));
+        String docs = Files.readString(Repository.ROOT.resolve("docs/findings/clients.md"));
         List<ProgramResult> runs = new ArrayList<>();
-        for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/results/data/clients.jsonl"))) {
+        for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/findings/data/clients.jsonl"))) {
             runs.add(ProgramResult.parse(JSON.std.mapFrom(line)));
         }
 

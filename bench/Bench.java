@@ -295,6 +295,11 @@ class Bench implements Callable<Integer> {
                     () -> commands.time(pair.getValue()));
         }
         compare("find-controller", kcat);
+        compare(
+                "find-controller, through the catalog with JBANG_JAVA_OPTIONS",
+                () -> commands.time(catalog.tunedLineFor("find-controller")),
+                "without them",
+                () -> commands.time(catalog.lineFor("find-controller")));
     }
 
     private void compare(String ours, String theirs) throws Exception {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import scripts.health.ClusterPlan.Topology;
 import support.PlainCluster;
 import support.PlainCluster.Port;
@@ -17,6 +18,8 @@ import support.RestartTrial;
 enum ClusterFault {
     MISSING_LISTENER,
     SLOW_FOLLOWER,
+    DROPPED_INTER_BROKER_LISTENER,
+    REQUIRED_LOGIN,
     CLOSED_INTER_BROKER_ADDRESS,
     SHARED_INTER_BROKER_ADDRESS,
     CLOSED_CLIENT_ADDRESS,
@@ -27,6 +30,7 @@ enum ClusterFault {
     TINY_MESSAGE_LIMIT,
     REASSIGNMENT,
     LEFTOVER_THROTTLE,
+    FORMER_CONTROLLER_ADDRESSES,
     CLOSED_VOTER_ADDRESS,
     FAILED_DISK,
     DUPLICATE_ID,
@@ -36,13 +40,19 @@ enum ClusterFault {
     KILLED,
     PAUSED;
 
+    private static final String PROTOCOLS = "listener.security.protocol.map";
     private static final int HIDDEN_FAULT_WEIGHT = 3;
     private static final int BACKLOG_RECORDS = 5_000;
 
     /** Returns every fault, and repeats those that leave the metadata looking sound. */
     static List<ClusterFault> weighted() {
         List<ClusterFault> faults = new ArrayList<>(List.of(values()));
-        for (ClusterFault hidden : List.of(MISSING_LISTENER, SLOW_FOLLOWER, CLOSED_INTER_BROKER_ADDRESS)) {
+        for (ClusterFault hidden : List.of(
+                MISSING_LISTENER,
+                SLOW_FOLLOWER,
+                CLOSED_INTER_BROKER_ADDRESS,
+                DROPPED_INTER_BROKER_LISTENER,
+                FORMER_CONTROLLER_ADDRESSES)) {
             faults.addAll(Collections.nCopies(HIDDEN_FAULT_WEIGHT - 1, hidden));
         }
         return faults;
@@ -50,7 +60,7 @@ enum ClusterFault {
 
     boolean fits(Topology topology) {
         return switch (this) {
-            case CLOSED_VOTER_ADDRESS -> topology != Topology.DEDICATED_CONTROLLER;
+            case CLOSED_VOTER_ADDRESS, FORMER_CONTROLLER_ADDRESSES -> topology != Topology.DEDICATED_CONTROLLER;
             // The second process needs the fourth set of ports.
             case DUPLICATE_ID -> topology.nodes().size() == 3;
             default -> true;
@@ -83,6 +93,23 @@ enum ClusterFault {
                         "replica.lag.time.max.ms=" + waitMs,
                         "replica.fetch.min.bytes=50000000");
             }
+            case DROPPED_INTER_BROKER_LISTENER -> {
+                // The port stays open under another name, because the setup waits for it.
+                for (String setting : List.of("listeners", "advertised.listeners")) {
+                    nodes.set(node, setting + "=" + nodes.get(node, setting).replace("INTERNAL://", "SPARE://"));
+                }
+                String protocols = nodes.get(node, PROTOCOLS) + ",SPARE:PLAINTEXT";
+                nodes.set(node, PROTOCOLS + "=" + protocols, "inter.broker.listener.name=" + SeededCluster.SETUP_PORT);
+            }
+            case REQUIRED_LOGIN ->
+                nodes.set(
+                        node,
+                        PROTOCOLS + "="
+                                + nodes.get(node, PROTOCOLS).replace("INTERNAL:PLAINTEXT", "INTERNAL:SASL_PLAINTEXT"),
+                        "inter.broker.listener.name=" + SeededCluster.SETUP_PORT,
+                        "sasl.enabled.mechanisms=PLAIN",
+                        "listener.name.internal.plain.sasl.jaas.config=" + PlainLoginModule.class.getName()
+                                + " required;");
             case CLOSED_INTER_BROKER_ADDRESS -> cluster.advertise(node, Port.INTERNAL, node, Port.UNUSED);
             case SHARED_INTER_BROKER_ADDRESS -> cluster.advertise(node, Port.INTERNAL, neighbor, Port.INTERNAL);
             case CLOSED_CLIENT_ADDRESS -> cluster.advertise(node, cluster.usersPort, node, Port.UNUSED);
@@ -116,6 +143,7 @@ enum ClusterFault {
                 nodes.start(node);
                 nodes.awaitBrokers(node);
             }
+            case FORMER_CONTROLLER_ADDRESSES -> cluster.forgetFollowingVoters(node);
             case FAILED_DISK -> failSecondDisk(cluster, node);
             case DUPLICATE_ID -> cluster.startTwinOf(node);
             case EMPTY_DISK -> {

@@ -221,6 +221,26 @@ final class SeededCluster {
         TestCluster.await("an active controller other than " + node, () -> activeController() != node);
     }
 
+    /** Restarts a node with closed ports for the other voters, except for the active controller. */
+    void forgetFollowingVoters(int node) throws Exception {
+        nodes.stop(node);
+        awaitControllerOtherThan(node);
+
+        int controller = activeController();
+        String setting = plan.topology() == Topology.DYNAMIC_QUORUM
+                ? "controller.quorum.bootstrap.servers"
+                : "controller.quorum.voters";
+        String addresses = nodes.get(node, setting);
+        for (int voter : plan.topology().voters()) {
+            if (voter != controller && voter != node) {
+                addresses = addresses.replace(nodes.address(voter, Port.CONTROLLER), nodes.address(voter, Port.UNUSED));
+            }
+        }
+        nodes.set(node, setting + "=" + addresses);
+        nodes.start(node);
+        nodes.awaitBrokers(node);
+    }
+
     void awaitOfflineDirectory(int node) throws Exception {
         TestCluster.await(
                 "the offline directory of broker " + node,

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import support.NodeCertificates;
 import support.Repository;
@@ -35,7 +36,8 @@ import support.TestCluster;
 import support.WriteProbe;
 
 /**
- * Builds a cluster from each seed, breaks it, and lets Kafka's own producer judge every yes of health. Set
+ * Builds a cluster from each seed, breaks it, and lets Kafka's own producer judge every yes of health. It also
+ * compares kill-node's answers with those of health. Set
  * KRAFT_LAB_HEALTH_SEEDS to a list such as 1-60,75 to try other seeds than the usual ones. Each seed adds its
  * cluster and its answers to target/seeded-health.txt.
  */
@@ -62,19 +64,14 @@ class SeededHealthTest {
 
         /** @param faults the faults of the brokers that hold the partition in which a write has failed */
         boolean explains(String failure, Set<ClusterFault> faults, ClusterPlan plan, TestCluster.Run answer) {
-            boolean doTwoRefuse = plan.faults().stream()
-                            .filter(each -> each.fault() == ClusterFault.CLOSED_INTER_BROKER_ADDRESS)
-                            .count()
-                    > 1;
             return switch (this) {
                 case MESSAGE_SIZE -> failure.contains("RecordTooLarge");
                 case IDLE_SLOW_FOLLOWER -> faults.contains(ClusterFault.SLOW_FOLLOWER) && plan.recordsPerSecond() == 0;
-                // The address leads to another broker, or two refuse, as they would behind a firewall.
+                // The address leads to another broker, as it would with a proxy.
                 case UNPROVABLE_ADDRESS ->
                     answer.out().contains("assumes that the brokers can reach each other")
                             && failure.contains("NotEnoughReplicas")
-                            && (faults.contains(ClusterFault.SHARED_INTER_BROKER_ADDRESS)
-                                    || (faults.contains(ClusterFault.CLOSED_INTER_BROKER_ADDRESS) && doTwoRefuse));
+                            && faults.contains(ClusterFault.SHARED_INTER_BROKER_ADDRESS);
             };
         }
     }
@@ -154,10 +151,30 @@ class SeededHealthTest {
                 assertEquals(plan.canSpare(node) ? Cli.OK : Cli.REFUSED, answer.code(), plan + "\n" + answer);
             }
 
+            judgeKillNode(node, answer);
             if (answer.code() == Cli.OK) {
                 stopAndJudge(node, answer);
                 return;
             }
+        }
+    }
+
+    /** If clients would lose the quorum or a leader, kill-node must refuse. In a sound cluster, it must not. */
+    private void judgeKillNode(int node, TestCluster.Run health) throws Exception {
+        String config =
+                "--command-config=" + users.clientFile().map(Path::toString).orElse("");
+        TestCluster.Run run = TestCluster.run(
+                KillNode::run, "" + node, "--runtime=external", "--dry-run", "--json", "-b", users.bootstrap(), config);
+        boolean wouldKill =
+                run.code() == Cli.OK && run.event("forecast").get("refused").equals(false);
+        log.add("kill-node " + node + ": " + (wouldKill ? "yes" : "no"));
+
+        String reason = health.code() == Cli.REFUSED ? health.out() : "";
+        boolean losesLeader = reason.contains("this client can't reach broker") && !reason.contains("no-leader");
+        if (reason.contains("\"quorumHolds\":false") || losesLeader) {
+            assertFalse(wouldKill, plan + "\n" + health + "\n" + run);
+        } else if (plan.faults().isEmpty() && health.code() == Cli.OK) {
+            assertTrue(wouldKill, plan + "\n" + run);
         }
     }
 

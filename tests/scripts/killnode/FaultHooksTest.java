@@ -28,14 +28,21 @@ class FaultHooksTest {
                 "2",
                 "--kill-command",
                 "echo {id} {name} {host} {mode} > " + file,
+                "--timeout=3s",
                 "-b",
                 Cli.Common.LAB_NODES);
-        assertEquals(0, run.code(), run.toString());
+        assertEquals(Cli.MISSED, run.code(), run.toString());
         assertEquals("2 kafka02 localhost kill\n", Files.readString(file));
         assertTrue(run.err().startsWith("About to kill node 2 (kafka02)"), run.err());
         run = TestCluster.run(
-                KillNode::run, "kafka03", "--mode", "pause", "--kill-command", "echo {id} {mode} > " + file);
-        assertEquals(0, run.code(), run.toString());
+                KillNode::run,
+                "kafka03",
+                "--mode",
+                "pause",
+                "--kill-command",
+                "echo {id} {mode} > " + file,
+                "--timeout=3s");
+        assertEquals(Cli.MISSED, run.code(), run.toString());
         assertEquals("3 pause\n", Files.readString(file));
         run = TestCluster.run(KillNode::run, "3", "--restore", "--start-command", "echo start {id} {name} > " + file);
         assertEquals(0, run.code(), run.toString());
@@ -120,8 +127,8 @@ class FaultHooksTest {
     @Test
     @Order(11)
     void aHookThatPrintsMuchEnds() throws Exception {
-        TestCluster.Run run = TestCluster.run(KillNode::run, "2", "--timeout", "10s", "--kill-command", "seq 1 100000");
-        assertEquals(0, run.code(), run.toString());
+        TestCluster.Run run = TestCluster.run(KillNode::run, "2", "--timeout", "5s", "--kill-command", "seq 1 100000");
+        assertTrue(run.err().contains("Nothing shows that the kill command has affected"), run.toString());
         run = TestCluster.run(KillNode::run, "2", "--timeout", "10s", "--kill-command", "seq 1 100000; exit 7");
         assertEquals(1, run.code(), run.toString());
         assertTrue(run.err().contains("exited with code 7: ") && run.err().contains(" / 99999 / 100000"), run.err());

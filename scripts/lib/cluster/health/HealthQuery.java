@@ -103,7 +103,7 @@ public final class HealthQuery {
         }
 
         Progress progressOf(int node) {
-            return Progress.of(quorumQuery.observation(), node);
+            return QuorumObservation.brokerProgress(quorumQuery.observation(), node);
         }
 
         Peers peers() {
@@ -124,7 +124,7 @@ public final class HealthQuery {
 
         // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.
         List<BrokerStatus> brokers = brokerQuery.probeAgain(firstProbes, broker -> {
-            Progress progress = Progress.of(quorumQuery.observation(), broker.id());
+            Progress progress = QuorumObservation.brokerProgress(quorumQuery.observation(), broker.id());
             return broker.responds() ? progress == Progress.SILENT : progress.provesAlive();
         });
         return new Nodes(quorumQuery, quorum, brokerQuery, brokers, addressQueries);

@@ -46,7 +46,7 @@ final class HealthRules {
                         node.id(), new ControllerPort(Endpoint.address(node), port == PortState.OPEN)));
         nodes = new NodeDiagnosis(new NodeDiagnosis.Evidence(
                 snapshot.quorum(),
-                node -> Progress.of(snapshot.observation(), node),
+                node -> QuorumObservation.brokerProgress(snapshot.observation(), node),
                 snapshot.brokers(),
                 portsByVoter,
                 partitions,

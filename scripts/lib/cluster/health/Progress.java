@@ -13,9 +13,6 @@ enum Progress {
     /** The quorum couldn't be watched. */
     UNKNOWN;
 
-    static Progress of(Optional<QuorumObservation> observation, int broker) {
-        return observation.map(seen -> seen.brokerProgressOf(broker)).orElse(UNKNOWN);
-    }
 
     boolean provesAlive() {
         return this == CAUGHT_UP || this == BEHIND;

@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.util.Optional;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -29,8 +30,10 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
     }
 
     /** A node with a new disk serves as a broker, although its voter is gone. */
-    Progress brokerProgressOf(int node) {
-        return progressOf(node, last.replacementOf(node).orElse(last.replica(node)));
+    static Progress brokerProgress(Optional<QuorumObservation> observation, int node) {
+        return observation
+                .map(seen -> seen.progressOf(node, seen.last.replacementOf(node).orElse(seen.last.replica(node))))
+                .orElse(Progress.UNKNOWN);
     }
 
     private Progress progressOf(int node, Replica replica) {

@@ -121,15 +121,15 @@ public record Peers(
                 .map(address -> "has the wrong address " + Endpoint.address(address) + " for voter " + voter);
     }
 
-    /** Behind a firewall, an address is wrong if it deviates although the node has the same one for the leader. */
+    /** Even behind a firewall, an address is wrong if it deviates although the node has the same one for the leader. */
     private boolean isFormer(Node address, VoterPorts own, VoterPorts common) {
         List<Node> current = common.addressesOf(address.id());
+        List<Integer> reached = common.votersAt(address);
         boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port());
+        boolean isGone = !own.accepts(address.id()) && (hasOtherPort || common.accepts(address.id()));
         return own.addressesOf(controller).equals(common.addressesOf(controller))
                 && !current.isEmpty()
-                && common.votersAt(address).isEmpty()
-                && !own.accepts(address.id())
-                && (hasOtherPort || common.accepts(address.id()));
+                && (reached.isEmpty() ? isGone : !reached.contains(address.id()));
     }
 
     /** A broker asks only its bootstrap servers for a new leader. An unknown one may be a load balancer. */

@@ -207,8 +207,8 @@ class MistakenCommandTest {
     @Test
     void aKillCommandWithoutAnEffectIsNoticed() {
         assertSays(
-                "nothing shows yet that the kill command has affected node 3 (kafka03)",
-                run(KillNode::run, "3 --kill-command true").exits(Cli.OK));
+                "Nothing shows that the kill command has affected node 3 (kafka03)",
+                run(KillNode::run, "3 --kill-command true --timeout 3s").exits(Cli.MISSED));
     }
 
     @ParameterizedTest

@@ -47,12 +47,14 @@ class SharedClusterWarningsTest {
     @Tag("slow")
     @Test
     void warnsAboutBlockedTopicsBeforeKillingNode() {
-        assertFalse(kill("3", "--kill-command", "true").err().contains("stop"), "two in-sync replicas are enough");
+        assertFalse(
+                kill("3", "--kill-command", "true", "--dry-run").err().contains("stop"),
+                "two in-sync replicas are enough");
 
         brokers.minInSync = 3;
         for (String option : List.of("--dry-run", "--force")) {
-            TestCluster.Run run = kill("3", option, "--kill-command", "true");
-            assertEquals(Cli.OK, run.code(), run.toString());
+            TestCluster.Run run = kill("3", option, "--kill-command", "true", "--timeout=3s");
+            assertEquals(option.equals("--force") ? Cli.MISSED : Cli.OK, run.code(), run.toString());
             assertTrue(run.err().contains("3 fall under min ISR and 0 go offline" + BLOCKED_WRITES_WARNING), run.err());
         }
     }

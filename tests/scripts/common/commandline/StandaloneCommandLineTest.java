@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static scripts.lib.core.cli.Cli.MISSED;
-import static scripts.lib.core.cli.Cli.OK;
 import static scripts.lib.core.cli.Cli.UNREACHABLE;
 import static scripts.lib.core.cli.Cli.USAGE;
 
@@ -306,13 +305,13 @@ class StandaloneCommandLineTest {
     @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "create-topic new --partitions 3, topic",
-        "find-controller, controller",
-        "kill-node 1 --kill-command true --force, fault",
-        "kill-node 1 --restore --start-command true --no-wait, restored"
+        "create-topic new --partitions 3, topic, 0",
+        "find-controller, controller, 0",
+        "kill-node 1 --kill-command true --force --timeout 3s, fault, 15",
+        "kill-node 1 --restore --start-command true --no-wait, restored, 0"
     })
-    void eventsAreWrittenToAFile(String line, String type) throws Exception {
-        run(line + " -b {brokers} --events {dir}/" + type).exits(OK);
+    void eventsAreWrittenToAFile(String line, String type, int exitCode) throws Exception {
+        run(line + " -b {brokers} --events {dir}/" + type).exits(exitCode);
 
         var events = TestCluster.events(Files.readAllLines(directory.resolve(type)));
         assertEquals(1, TestCluster.ofType(events, type).size(), events.toString());

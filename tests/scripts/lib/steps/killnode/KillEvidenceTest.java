@@ -189,16 +189,16 @@ class KillEvidenceTest {
     }
 
     @Test
-    void killNodeReportsAnUnconfirmedFaultButSucceeds() throws Exception {
+    void killNodeReportsAnUnconfirmedFaultAndFails() throws Exception {
         TestCluster.Run run = TestCluster.run(
                 KillNode::run,
                 "3 --kill-command true --start-command true --for 300ms --json -b %s"
                         .formatted(brokers.address())
                         .split(" "));
 
-        Map<String, Object> fault = run.exits(Cli.OK).event("fault");
+        Map<String, Object> fault = run.exits(Cli.MISSED).event("fault");
         assertEquals(false, fault.get("confirmed"));
-        assertTrue(run.err().contains("Warning: nothing shows yet"), run.err());
+        assertTrue(run.err().contains("Nothing shows that the kill command has affected node 3"), run.err());
     }
 
     @Test
@@ -214,7 +214,7 @@ class KillEvidenceTest {
         };
 
         TestCluster.run(KillNode::run, options).exits(Cli.REFUSED);
-        TestCluster.run(KillNode::run, TestCluster.with(options, "--force")).exits(Cli.OK);
+        TestCluster.run(KillNode::run, TestCluster.with(options, "--force")).exits(Cli.MISSED);
 
         assertEquals(Set.of("killed", "started"), Set.of(directory.toFile().list()));
     }

@@ -1,0 +1,99 @@
+package scripts.lib.steps.killnode;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.FindController;
+import scripts.Health;
+import scripts.KillNode;
+import scripts.lib.core.cli.Cli;
+import support.PlantedBrokers;
+import support.Ports;
+import support.TestCluster;
+
+/** Checks that kill-node and start-node agree with health. Node 2 is the active controller. */
+class RestartAgreementTest {
+    private PlantedBrokers brokers;
+
+    private void start(PlantedBrokers.Kind kind) throws Exception {
+        brokers = new PlantedBrokers(kind, 0);
+    }
+
+    @AfterEach
+    void stopBrokers() throws Exception {
+        brokers.close();
+    }
+
+    private TestCluster.Run run(TestCluster.Script script, String line) {
+        return TestCluster.run(script, (line + " -b " + brokers.address()).split(" "));
+    }
+
+    private TestCluster.Run forecast(int node, boolean isRefused) throws Exception {
+        TestCluster.Run run = run(KillNode::run, node + " --runtime external --dry-run --json");
+        assertTrue(run.event("forecast").get("refused").equals(isRefused), run.toString());
+        return run;
+    }
+
+    @Test
+    void aWrongVoterAddressPreventsOnlyTheKillOfTheLeader() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.controllerPorts.put(3, Ports.reserve(1).get(0));
+
+        run(Health::run, "--restart 2").exits(Cli.REFUSED);
+        forecast(2, true);
+        forecast(1, false);
+    }
+
+    @Test
+    void aNextLeaderWithoutTheClientsListenerPreventsAKill() throws Exception {
+        start(PlantedBrokers.Kind.PART_LISTENER);
+        brokers.onlyLeader = OptionalInt.of(1);
+        brokers.replicas = List.of(1, 3, 2);
+
+        assertTrue(forecast(1, true).err().contains("can't reach the next leader of t-0"));
+        forecast(2, false);
+    }
+
+    @Test
+    void aVoterThatFetchesCountsAlthoughItsPortRefuses() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.portOfThird = OptionalInt.of(Ports.reserve(1).get(0));
+
+        assertTrue(forecast(1, false).err().contains("2 of 3 voters remain"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 15"})
+    void startNodeWaitsForTheVoter(boolean hasLostItsVote, int exitCode) throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.replaced = hasLostItsVote ? Set.of(3) : Set.of();
+
+        var run = run(KillNode::run, "3 --restore --start-command true --timeout 3s");
+
+        assertTrue(run.exits(exitCode).err().contains("hasn't rejoined") == hasLostItsVote, run.toString());
+    }
+
+    /** The two servers list the same node IDs. Only the settings show whether they are listeners of one cluster. */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 12"})
+    void copiesOfAClusterAreRefused(boolean isOneCluster, int exitCode) throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        try (var copy = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            if (isOneCluster) {
+                copy.interBrokerPorts.put(1, brokers.controllerPort(1));
+            }
+            String both = brokers.address() + "," + copy.address();
+
+            // On a busy machine, the second server may respond too late for the comparison.
+            TestCluster.await(
+                    "exit code " + exitCode,
+                    () -> TestCluster.run(FindController::run, "-b", both).code() == exitCode);
+        }
+    }
+}

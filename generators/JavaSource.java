@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -35,6 +36,11 @@ record JavaSource(Path file, String text, CompilationUnitTree unit, SourcePositi
 
     String name() {
         return type().getSimpleName().toString();
+    }
+
+    boolean mayHaveSubtypes() {
+        boolean isFinal = type().getModifiers().getFlags().contains(Modifier.FINAL);
+        return type().getKind() == Tree.Kind.INTERFACE || (type().getKind() == Tree.Kind.CLASS && !isFinal);
     }
 
     /** Returns the names of the type's own fields, methods and nested types. */

@@ -1,12 +1,8 @@
 import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.IdentifierTree;
-import com.sun.source.tree.MemberReferenceTree;
-import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
-import com.sun.source.util.TreeScanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +19,8 @@ import javax.lang.model.element.Modifier;
 
 /**
  * Generates the end of a standalone script. It copies the classes of {@code scripts/lib/core} that the script uses,
- * and leaves out their unused members. A use is recognized by name, so the overloads of a method stay together.
+ * and leaves out their unused members. It also finds the methods of the step's own types that only the library calls.
+ * A use is recognized by its name and its number of arguments, so a member stays if there is any doubt.
  */
 final class SharedCode {
     private static final Path CORE = Path.of("scripts", "lib", "core");
@@ -34,27 +31,33 @@ final class SharedCode {
     static final String INLINED = "ExitCodes";
 
     private final Map<String, Original> copied = new TreeMap<>();
+    private final Map<String, Original> stepTypes = new TreeMap<>();
     private final Names used = new Names();
     private final Set<String> wantedTypes = new HashSet<>(Set.of(INLINED));
+
+    /** How much of a type is copied. */
+    private enum Extent {
+        WHOLE,
+        /** All fields and nested types are copied too. */
+        USED_METHODS,
+        USED_MEMBERS
+    }
 
     private SharedCode() {}
 
     /** @param step the command, followed by the other sources of its package */
     static SharedCode usedBy(List<JavaSource> step) throws IOException {
-        Set<String> ownTypes = new HashSet<>();
-        step.forEach(source -> ownTypes.add(source.name()));
-
         SharedCode shared = new SharedCode();
+        JavaSource command = step.get(0);
         for (JavaSource source : step) {
-            Names names = new Names();
-            names.scan(source.type(), null);
-            names.foreignNames().filter(name -> !ownTypes.contains(name)).forEach(shared.wantedTypes::add);
-            shared.used.scan(source.type(), null);
+            Extent extent = source == command ? Extent.WHOLE : Extent.USED_METHODS;
+            shared.stepTypes.put(source.name(), shared.new Original(source, extent));
         }
         shared.collectUses();
 
-        ownTypes.addAll(step.get(0).memberNames());
-        shared.requireNotHiddenBy(ownTypes, step.get(0).file().getParent());
+        Set<String> ownTypes = new HashSet<>(shared.stepTypes.keySet());
+        ownTypes.addAll(command.memberNames());
+        shared.requireNotHiddenBy(ownTypes, command.file().getParent());
         return shared;
     }
 
@@ -79,6 +82,11 @@ final class SharedCode {
     /** Returns the simple names that appear in the step or in the copied members. */
     Set<String> usedNames() {
         return used.simple;
+    }
+
+    /** Returns one of the step's own types as a nested class. */
+    String stepType(String name) {
+        return stepTypes.get(name).asNestedClass();
     }
 
     /** The requests and the rules come first, because they are a part of the script's job. */
@@ -115,10 +123,13 @@ final class SharedCode {
         boolean hasGrown = true;
         while (hasGrown) {
             hasGrown = false;
+            for (Original own : stepTypes.values()) {
+                hasGrown |= own.keepUsedMembers();
+            }
             for (String name : available.keySet()) {
                 if (wantedTypes.contains(name)) {
                     if (!copied.containsKey(name)) {
-                        copied.put(name, new Original(JavaSource.read(available.get(name))));
+                        copied.put(name, readShared(available.get(name)));
                     }
                     hasGrown |= copied.get(name).keepUsedMembers();
                 }
@@ -126,21 +137,31 @@ final class SharedCode {
         }
     }
 
+    /** An enum keeps all of its constants, because their order and the punctuation between them matter. */
+    private Original readShared(Path file) throws IOException {
+        JavaSource source = JavaSource.read(file);
+        boolean isEnum = source.type().getKind() == Tree.Kind.ENUM;
+        return new Original(source, isEnum ? Extent.USED_METHODS : Extent.USED_MEMBERS);
+    }
+
     /** A class of the library, and those of its members that the script needs. */
     private final class Original {
         private final String name;
         private final JavaSource source;
+        private final Extent extent;
         private final Set<Tree> kept = new HashSet<>();
         private final Names usedInside = new Names();
 
-        Original(JavaSource source) {
+        Original(JavaSource source, Extent extent) {
             this.source = source;
+            this.extent = extent;
             name = source.name();
 
             ClassTree type = source.type();
             usedInside.declaredTypes.addAll(source.memberNames());
             for (Names names : List.of(used, usedInside)) {
                 names.scan(type.getModifiers(), null);
+                names.scan(type.getTypeParameters(), null);
                 names.scan(type.getExtendsClause(), null);
                 names.scan(type.getImplementsClause(), null);
             }
@@ -155,27 +176,50 @@ final class SharedCode {
                     usedInside.scan(member, null);
                 }
             }
-            return wantedTypes.addAll(usedInside.foreignNames().toList()) || kept.size() > before;
+
+            // A type of the step hides a shared type with the same name.
+            Stream<String> shared =
+                    usedInside.foreignNames().filter(type -> !(isInStep() && stepTypes.containsKey(type)));
+            return wantedTypes.addAll(shared.toList()) || kept.size() > before;
+        }
+
+        private boolean isInStep() {
+            return stepTypes.containsValue(this);
         }
 
         private boolean isNeeded(Tree member) {
-            // An enum stays whole, because the order of its constants and the punctuation between them matter.
-            if (source.type().getKind() == Tree.Kind.ENUM) {
+            if (extent == Extent.WHOLE) {
+                return true;
+            } else if (member instanceof MethodTree method) {
+                return isMethodNeeded(method);
+            } else if (extent == Extent.USED_METHODS) {
                 return true;
             }
 
-            if (member instanceof MethodTree method) {
-                boolean isConstructor = method.getReturnType() == null;
-                return isConstructor
-                        ? !isPlaceholder(method)
-                        : isUsed(method.getName().toString(), method.getModifiers());
-            }
             if (member instanceof VariableTree field) {
                 boolean isRecordComponent = source.end(member) < source.bodyStart();
-                return isRecordComponent || isUsed(field.getName().toString(), field.getModifiers());
+                return isRecordComponent || isUsed(field.getName().toString(), field, field.getModifiers());
             }
             return !(member instanceof ClassTree type)
-                    || isNamed(type.getSimpleName().toString(), type.getModifiers());
+                    || isNamed(type.getSimpleName().toString(), type, type.getModifiers());
+        }
+
+        /** A lambda implements an abstract method without naming it. */
+        private boolean isMethodNeeded(MethodTree method) {
+            if (method.getReturnType() == null) {
+                return !isPlaceholder(method) && !isUnusedShortcut(method);
+            }
+            return method.getBody() == null || isUsed(method.getName().toString(), method, method.getModifiers());
+        }
+
+        /** A record has no subclass, so only "new" and "this" can reach a constructor that calls another one. */
+        private boolean isUnusedShortcut(MethodTree constructor) {
+            boolean isShortcut = source.type().getKind() == Tree.Kind.RECORD
+                    && constructor.getBody().getStatements().toString().startsWith("this(");
+            return isShortcut
+                    && usedInside.usesOf("this", constructor).findAny().isEmpty()
+                    && used.usesOf(Names.CONSTRUCTOR, constructor)
+                            .noneMatch(use -> use.owner().equals(name));
         }
 
         /** A utility class hides its default constructor, which has no effect on the script around a copy. */
@@ -186,21 +230,28 @@ final class SharedCode {
         }
 
         /** Options and overriding methods are used without being named, and both have an annotation. */
-        private boolean isUsed(String member, ModifiersTree modifiers) {
-            return !modifiers.getAnnotations().isEmpty() || isNamed(member, modifiers);
+        private boolean isUsed(String memberName, Tree member, ModifiersTree modifiers) {
+            return !modifiers.getAnnotations().isEmpty() || isNamed(memberName, member, modifiers);
         }
 
-        private boolean isNamed(String member, ModifiersTree modifiers) {
-            Names scope = name.equals(INLINED) ? used : usedInside;
-            if (scope.simple.contains(member)) {
+        private boolean isNamed(String memberName, Tree member, ModifiersTree modifiers) {
+            if (usedInside.usesOf(memberName, member).findAny().isPresent()) {
                 return true;
             }
-            if (modifiers.getFlags().contains(Modifier.PRIVATE)) {
-                return usedInside.selected.contains(member);
-            }
 
-            boolean isStatic = modifiers.getFlags().contains(Modifier.STATIC);
-            return used.selected.contains(isStatic ? name + "." + member : member);
+            Set<Modifier> flags = modifiers.getFlags();
+            return !flags.contains(Modifier.PRIVATE)
+                    && used.usesOf(memberName, member).anyMatch(use -> reachesFromOutside(use, flags));
+        }
+
+        private boolean reachesFromOutside(Names.Use use, Set<Modifier> memberFlags) {
+            if (use.owner().equals(name)) {
+                return true;
+            } else if (!use.isQualified()) {
+                // The types of a step may extend each other, and then call an inherited method by its simple name.
+                return name.equals(INLINED) || (isInStep() && source.mayHaveSubtypes());
+            }
+            return !memberFlags.contains(Modifier.STATIC) && (source.mayHaveSubtypes() || !use.hasFixedOwner());
         }
 
         /** A member's text starts at the end of the previous member, so that it includes its comment. */
@@ -210,6 +261,9 @@ final class SharedCode {
             for (Tree member : source.type().getMembers()) {
                 // The components of a record are members too, but they precede the body.
                 int end = Math.max(start, source.end(member));
+
+                // The semicolon after an enum's last constant must not be left out with the following method.
+                end += source.text().startsWith(";", end) ? 1 : 0;
                 if (kept.contains(member)) {
                     text.append(source.text(), start, end);
                 }
@@ -220,49 +274,6 @@ final class SharedCode {
 
         String asNestedClass() {
             return "\n\n" + source.nestedDeclaration() + "\n" + members().stripLeading() + "\n}";
-        }
-    }
-
-    /** Collects the names in a piece of code. For {@code A.b}, the selected names are "b" and "A.b". */
-    private static final class Names extends TreeScanner<Void, Void> {
-        final Set<String> simple = new HashSet<>();
-        final Set<String> selected = new HashSet<>();
-        final Set<String> declaredTypes = new HashSet<>();
-
-        /** Returns the simple names that the code doesn't declare as types itself. */
-        Stream<String> foreignNames() {
-            return simple.stream().filter(name -> !declaredTypes.contains(name));
-        }
-
-        @Override
-        public Void visitClass(ClassTree type, Void unused) {
-            declaredTypes.add(type.getSimpleName().toString());
-            return super.visitClass(type, unused);
-        }
-
-        @Override
-        public Void visitIdentifier(IdentifierTree identifier, Void unused) {
-            simple.add(identifier.getName().toString());
-            return null;
-        }
-
-        @Override
-        public Void visitMemberSelect(MemberSelectTree select, Void unused) {
-            addSelection(select.getExpression(), select.getIdentifier().toString());
-            return super.visitMemberSelect(select, unused);
-        }
-
-        @Override
-        public Void visitMemberReference(MemberReferenceTree reference, Void unused) {
-            addSelection(reference.getQualifierExpression(), reference.getName().toString());
-            return super.visitMemberReference(reference, unused);
-        }
-
-        private void addSelection(Tree owner, String member) {
-            selected.add(member);
-            if (owner instanceof IdentifierTree type) {
-                selected.add(type.getName() + "." + member);
-            }
         }
     }
 }

@@ -48,9 +48,16 @@ record StandaloneScript(String name, Path directory) {
     /** Returns the text of the script, which still has to be formatted and sealed. */
     String assemble() throws IOException {
         JavaSource command = JavaSource.read(directory.resolve(name + COMMAND_SUFFIX));
-        List<JavaSource> own = new ArrayList<>(List.of(command));
-        StringBuilder code = new StringBuilder(command.declaration().replaceFirst(" \\*/\n", READING_ADVICE));
         List<String> outline = readOutline();
+        List<JavaSource> own = new ArrayList<>(List.of(command));
+        for (String line : outline) {
+            if (!line.endsWith(":") && !line.equals(command.name())) {
+                own.add(JavaSource.read(directory.resolve(line + ".java")));
+            }
+        }
+        SharedCode shared = SharedCode.usedBy(own);
+
+        StringBuilder code = new StringBuilder(command.declaration().replaceFirst(" \\*/\n", READING_ADVICE));
         int cut = outline.contains(command.name())
                 ? command.endInBody("call")
                 : command.body().length();
@@ -62,13 +69,10 @@ record StandaloneScript(String name, Path directory) {
             } else if (line.equals(command.name())) {
                 code.append(command.body().substring(cut));
             } else {
-                JavaSource source = JavaSource.read(directory.resolve(line + ".java"));
-                own.add(source);
-                code.append("\n\n" + source.nestedDeclaration() + source.body() + "}");
+                code.append(shared.stepType(line));
             }
         }
 
-        SharedCode shared = SharedCode.usedBy(own);
         List<JavaSource> all = new ArrayList<>(shared.sources());
         all.addAll(own);
         String body = (code + shared.text()).replaceAll("\\b" + command.name() + "\\b", name);

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 88028fad
+// The formatter notices an edit by this checksum: 12e0b3cc
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -709,7 +709,6 @@ public class CreateTopic implements Callable<Integer> {
     /** A topic whose partitions all have a leader and a full ISR. It lists none if the principal may not see them. */
     public record ReadyTopic(
             String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {
-
         /** The origin is unknown if the topic exists after a request that got no response. */
         public enum Origin {
             CREATED,
@@ -1007,10 +1006,6 @@ public class CreateTopic implements Callable<Integer> {
             return this == RESPONDS || this == REJECTS;
         }
 
-        public boolean hasFailed() {
-            return this == SILENT || this == CLOSED || this == NO_ROUTE;
-        }
-
         public boolean acceptsConnections() {
             return this != UNKNOWN && this != CLOSED && this != NO_ROUTE;
         }
@@ -1101,10 +1096,6 @@ public class CreateTopic implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }

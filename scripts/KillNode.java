@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 05a68787
+// The formatter notices an edit by this checksum: fdb23e7b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -500,10 +500,6 @@ public class KillNode implements Callable<Integer> {
         /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
         static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
 
-        public FaultRequest(List<String> targets, Mode mode, boolean isForced) {
-            this(targets, mode, isForced, EFFECT_TIMEOUT);
-        }
-
         public enum Mode {
             KILL(Target.State.DOWN),
             STOP(Target.State.DOWN),
@@ -830,11 +826,6 @@ public class KillNode implements Callable<Integer> {
 
             int id = container.at("/Config/Labels/" + Container.NODE_LABEL).asInt();
             return new Target(id, Container.of(container).service(), host, port, roles, Container.stateOf(container));
-        }
-
-        /** Returns the lab's containers, whether or not they are running. */
-        public static List<Target> containers() {
-            return new Docker(Duration.ofSeconds(30)).nodes();
         }
     }
 
@@ -2535,7 +2526,6 @@ public class KillNode implements Callable<Integer> {
 
     /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
     public static class AccessOptions {
-
         @HelpLayout.Group("Access to the nodes")
         @Option(
                 names = "--runtime",
@@ -3510,20 +3500,6 @@ public class KillNode implements Callable<Integer> {
 
     /** Lists the brokers of a cluster, and reads their settings. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
             var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
@@ -3549,12 +3525,6 @@ public class KillNode implements Callable<Integer> {
 
         public static List<Integer> ids(Collection<Node> nodes) {
             return nodes.stream().map(Node::id).toList();
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
 
         /**
@@ -4319,18 +4289,6 @@ public class KillNode implements Callable<Integer> {
         }
 
         /**
-         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
-         */
-        public List<Integer> missing(Set<Integer> downBrokers) {
-            List<Integer> liveIsr = liveIsr(downBrokers);
-            return replicas.stream()
-                    .filter(id -> !liveIsr.contains(id))
-                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
-                    .sorted()
-                    .toList();
-        }
-
-        /**
          * Other servers may name no replicas, or leave a dead broker in the ISR. Apache Kafka omits an in-sync broker
          * from its list only if that broker lacks the client's listener.
          */
@@ -4355,36 +4313,6 @@ public class KillNode implements Callable<Integer> {
         public boolean isWritableIn(ImpactModel cluster) {
             return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
         }
-
-        /**
-         * Returns the partition's state while the given brokers are down.
-         *
-         * @param canElectLeader whether an active controller is available to replace a dead leader
-         */
-        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!hasLeader(downBrokers, canElectLeader)) {
-                return PartitionState.NO_LEADER;
-            }
-
-            int liveCount = liveIsr(downBrokers).size();
-            if (liveCount < minIsr) {
-                return PartitionState.UNDER_MIN_ISR;
-            }
-            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
-                return PartitionState.HEALTHY;
-            }
-            if (liveCount == 1) {
-                return PartitionState.ONE_COPY_LEFT;
-            }
-            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
-        }
-
-        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!canElectLeader) {
-                return leader >= 0 && !downBrokers.contains(leader);
-            }
-            return isOnline() && !liveIsr(downBrokers).isEmpty();
-        }
     }
 
     /**
@@ -4397,11 +4325,6 @@ public class KillNode implements Callable<Integer> {
         AT_MIN_ISR,
         UNDER_REPLICATED,
         HEALTHY;
-
-        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
-        public boolean blocksWrites() {
-            return this == NO_LEADER || this == UNDER_MIN_ISR;
-        }
 
         /** Returns the name used in the table, such as "no leader". */
         public String label() {

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 35852dee
+// The formatter notices an edit by this checksum: 68fc29fa
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -811,7 +811,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Gives the engine its access to Kafka and to the CPU times. Tests substitute clients with known delays. */
     public static class Connector {
-
         public Producer<byte[], byte[]> producer(Properties config) {
             return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         }
@@ -1719,8 +1718,6 @@ public class PerfTest implements Callable<Integer> {
     public static final class ResultFiles {
         private static final int FILE_HEAD_BYTES = 100;
 
-        private ResultFiles() {}
-
         /** The implementation is responsible for closing the stream. */
         interface FileContent {
             void writeTo(OutputStream stream) throws IOException;
@@ -2178,8 +2175,6 @@ public class PerfTest implements Callable<Integer> {
          */
         public static final String LINE_BREAK = "\\r?\\n";
 
-        private PayloadFile() {}
-
         /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
         public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
             // The text and its parts need several times as much memory as the file.
@@ -2205,8 +2200,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Rejects invalid settings with the exit code for a usage error. */
     static final class Usage {
-        private Usage() {}
-
         static void requirePositive(String option, Number value) {
             refuse(value != null && value.longValue() <= 0, option + " must be greater than zero.");
         }
@@ -2649,11 +2642,6 @@ public class PerfTest implements Callable<Integer> {
      * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
     public static final class QuorumRequests {
-        /** Asks through any broker, with the admin client's own timeout. */
-        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
-            return describe(admin, null);
-        }
-
         public static QuorumInfo describe(Admin admin, Integer timeoutMs)
                 throws ExecutionException, InterruptedException {
             return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
@@ -3219,11 +3207,6 @@ public class PerfTest implements Callable<Integer> {
             return this == NO_LEADER || this == UNDER_MIN_ISR;
         }
 
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
         /** Returns the name used in events, such as "no-leader". */
         @Override
         public String toString() {
@@ -3246,11 +3229,6 @@ public class PerfTest implements Callable<Integer> {
         CLOSED,
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
-
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
 
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
@@ -3496,10 +3474,6 @@ public class PerfTest implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: a1e5aaf1
+// The formatter notices an edit by this checksum: 31bbaaf5
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -219,7 +219,6 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
     public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
-
         /** The rate and the count are totals across the producers. */
         public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
             public static final Duration FOREVER = Duration.ofDays(36_500);
@@ -751,25 +750,6 @@ public class ResilientProducer implements Callable<Integer> {
             return size == 0 ? Backlog.NONE : new Backlog(size, Duration.of(nowUs() - sentUs.getMin(), MICROS));
         }
 
-        /** Waits for the acknowledgement of a record that was <em>sent</em> after the given System.nanoTime(). */
-        public synchronized boolean awaitAckAfter(int partition, long nanos, Duration timeout)
-                throws InterruptedException {
-            long deadlineNanos = System.nanoTime() + timeout.toNanos();
-            while (!isLater(lastAcknowledgedSendNanos.get(partition), nanos)) {
-                long remainingNanos = deadlineNanos - System.nanoTime();
-                if (ended.getCount() == 0 || remainingNanos <= 0) {
-                    return false;
-                }
-                NANOSECONDS.timedWait(this, remainingNanos);
-            }
-            return true;
-        }
-
-        /** This compares the difference, because System.nanoTime() may overflow. */
-        public static boolean isLater(Long sentNanos, long nanos) {
-            return sentNanos != null && sentNanos - nanos > 0;
-        }
-
         /** The number of records that have no outcome yet, and the age of the oldest one. */
         public record Backlog(int messages, Duration oldest) {
             public static final Backlog NONE = new Backlog(0, Duration.ZERO);
@@ -1090,7 +1070,6 @@ public class ResilientProducer implements Callable<Integer> {
      * producer's first acknowledgement.
      */
     public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {
-
         public enum Phase {
             ONGOING,
             ENDED
@@ -1768,11 +1747,6 @@ public class ResilientProducer implements Callable<Integer> {
      * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
     public static final class QuorumRequests {
-        /** Asks through any broker, with the admin client's own timeout. */
-        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
-            return describe(admin, null);
-        }
-
         public static QuorumInfo describe(Admin admin, Integer timeoutMs)
                 throws ExecutionException, InterruptedException {
             return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
@@ -2338,11 +2312,6 @@ public class ResilientProducer implements Callable<Integer> {
             return this == NO_LEADER || this == UNDER_MIN_ISR;
         }
 
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
         /** Returns the name used in events, such as "no-leader". */
         @Override
         public String toString() {
@@ -2365,11 +2334,6 @@ public class ResilientProducer implements Callable<Integer> {
         CLOSED,
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
-
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
 
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;

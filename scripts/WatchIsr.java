@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 440cee7c
+// The formatter notices an edit by this checksum: a0bda0d5
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -828,11 +828,6 @@ public class WatchIsr implements Callable<Integer> {
             this.connection = connection;
             this.settings = settings;
             interval = settings.interval();
-        }
-
-        /** Another thread may call this during a watch. */
-        public void setInterval(Duration interval) {
-            this.interval = interval;
         }
 
         /** If a broker is catching up, this also waits for the first estimate. */
@@ -2062,8 +2057,6 @@ public class WatchIsr implements Callable<Integer> {
         /** No list in a line has more items than this, however large the cluster is. */
         static final int MAX_LISTED = 5;
 
-        private StateText() {}
-
         static List<String> describe(Snapshot now) {
             Map<String, ReplicaCounts> counts = now.countsByTopic();
             List<String> topics = now.topicsWorstFirst().stream()
@@ -2227,8 +2220,6 @@ public class WatchIsr implements Callable<Integer> {
      * node. A request for the quorum has another one, because it blocks its connection while there is no controller.
      */
     public static final class ClusterObserver implements AutoCloseable {
-        private static final int AWAIT_INTERVAL_MS = 100;
-
         /** After this long, the quorum is late, and the ports have to explain why. */
         private static final int LATE_MS = 1_000;
 
@@ -2319,26 +2310,6 @@ public class WatchIsr implements Callable<Integer> {
         /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
         public void followNewCluster() {
             seen.followsNewCluster = true;
-        }
-
-        /** Polls until the state meets the condition or the time is up, and returns the last state. */
-        public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
-            long deadlineMs = nowMs() + timeout.toMillis();
-            ClusterState state = judge();
-            while (true) {
-                long nextMs = nowMs() + AWAIT_INTERVAL_MS;
-                state = poll(state, AWAIT_INTERVAL_MS);
-                if (condition.test(state) || nowMs() > deadlineMs) {
-                    return state;
-                }
-                TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
-
-                // A slow response may have arrived since the poll, and then no further request is needed.
-                state = judge();
-                if (condition.test(state)) {
-                    return state;
-                }
-            }
         }
 
         /** Sends each request that isn't still pending, and waits up to the given time for those. */
@@ -3034,20 +3005,6 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Lists the brokers of a cluster, and reads their settings. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
             var resource = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker));
@@ -3087,12 +3044,6 @@ public class WatchIsr implements Callable<Integer> {
 
         public static List<Integer> ids(Collection<Node> nodes) {
             return nodes.stream().map(Node::id).toList();
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
 
         /**
@@ -3812,11 +3763,6 @@ public class WatchIsr implements Callable<Integer> {
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
 
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
-
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
         }
@@ -4102,10 +4048,6 @@ public class WatchIsr implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }

@@ -1,6 +1,7 @@
 package toolkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -88,6 +89,54 @@ class AssemblyTest {
         assertEquals(script, read(SCRIPT));
         format().exits(Cli.OK);
         assertEquals("Hello, Kafka", runScript());
+    }
+
+    @Test
+    void aScriptLacksTheMethodsThatItCannotCall() throws Exception {
+        write("scripts/lib/core/util/Mood.java", """
+            package scripts.lib.core.util;
+            public enum Mood {
+                GLAD, SAD;
+                public String length() { return "Omitted namesake"; }
+                public String mark() { return "!"; }
+            }
+            """);
+        write("scripts/lib/core/util/Name.java", """
+            package scripts.lib.core.util;
+            public record Name(String first, String last) {
+                public Name() { this("world"); }
+                public Name(String first) { this(first, ""); }
+                public Name(int a, int b, int c) { this("Omitted constructor"); }
+                public String between(String left, String... right) { return left + first + String.join("", right); }
+                public String between() { return "Omitted overload"; }
+            }
+            """);
+        write(STEP + "Base.java", """
+            package scripts.lib.steps.greet;
+            class Base {
+                String inherited() { return "Hello"; }
+                String forTheLibrary() { return "Omitted from the step"; }
+            }
+            """);
+        write(STEP + "Greeter.java", """
+            package scripts.lib.steps.greet;
+            import java.util.Optional;
+            import scripts.lib.core.util.Mood;
+            import scripts.lib.core.util.Name;
+            final class Greeter extends Base {
+                String greet() {
+                    String mark = Optional.of(Mood.GLAD).map(Mood::mark).get();
+                    int length = Optional.of("").map(String::length).get();
+                    return inherited() + new Name().between(", ", mark, mark) + length;
+                }
+            }
+            """);
+        replace(STEP + "outline.txt", "Greeter", "Greeter\nBase");
+
+        format().exits(Cli.OK);
+
+        assertEquals("Hello, world!!0", runScript());
+        assertFalse(read(SCRIPT).contains("Omitted"), read(SCRIPT));
     }
 
     @Test

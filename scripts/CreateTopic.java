@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 12e0b3cc
+// The formatter notices an edit by this checksum: 600c4c7d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -34,7 +34,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
@@ -1071,7 +1070,8 @@ public class CreateTopic implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -1079,13 +1079,6 @@ public class CreateTopic implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 

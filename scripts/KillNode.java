@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: fdb23e7b
+// The formatter notices an edit by this checksum: 06c7abb9
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4570,7 +4570,8 @@ public class KillNode implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -4578,13 +4579,6 @@ public class KillNode implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 31bbaaf5
+// The formatter notices an edit by this checksum: 5c3bd726
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -2403,7 +2403,8 @@ public class ResilientProducer implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -2411,13 +2412,6 @@ public class ResilientProducer implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: a0bda0d5
+// The formatter notices an edit by this checksum: 1a1afe08
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -34,7 +34,6 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
@@ -3962,7 +3961,8 @@ public class WatchIsr implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -3970,13 +3970,6 @@ public class WatchIsr implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 

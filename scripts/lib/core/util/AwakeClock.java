@@ -1,6 +1,7 @@
 package scripts.lib.core.util;
 
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /** A clock that doesn't advance while this process is suspended, so that such a pause isn't a node's silence. */
 public final class AwakeClock {
@@ -11,7 +12,8 @@ public final class AwakeClock {
     private static long awakeNanos;
 
     static {
-        Daemons.start("awake-clock", AwakeClock::tick);
+        Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
     }
 
     public static synchronized long nanoTime() {
@@ -19,12 +21,5 @@ public final class AwakeClock {
         awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
         readNanos = nowNanos;
         return awakeNanos;
-    }
-
-    private static void tick() {
-        while (true) {
-            LockSupport.parkNanos(TICK_NANOS);
-            nanoTime();
-        }
     }
 }

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 1a1afe08
+// The formatter notices an edit by this checksum: c707ea6e
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4949,11 +4949,9 @@ public class WatchIsr implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -5946,23 +5944,18 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -6326,10 +6319,6 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -6389,7 +6378,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -6689,22 +6678,18 @@ public class WatchIsr implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

@@ -2,6 +2,8 @@
 
 package scripts.lib.core.cli;
 
+import static java.util.stream.Collectors.*;
+
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.AnnotatedElement;
@@ -79,9 +81,7 @@ public record HelpLayout(UnaryOperator<String> adaptAdvice) implements CommandLi
     private String wrap(String[] paragraphs, int columns) {
         String text = adaptAdvice.apply(
                 String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-        return String.join(
-                "\n",
-                text.lines().map(line -> TerminalWidth.wrap(line, columns, 0)).toList());
+        return text.lines().map(line -> TerminalWidth.wrap(line, columns, 0)).collect(joining("\n"));
     }
 
     private static String lines(String text) {

@@ -155,20 +155,16 @@ public final class Runner {
 
     /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
     private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-        NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-        for (String name : e.getSuggestions()) {
-            if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                char[] typed = e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                bySharedLength.computeIfAbsent(length, any -> new ArrayList<>()).add(name);
-            }
-        }
-        return bySharedLength.isEmpty()
-                ? List.of()
-                : bySharedLength.lastEntry().getValue().stream()
-                        .limit(MAX_SUGGESTIONS)
-                        .toList();
+        List<String> names = new ArrayList<>(e.getSuggestions());
+        names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+        ToIntFunction<String> sharedLength = name -> {
+            String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+            return typed.equals(name) ? Integer.MAX_VALUE : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+        };
+
+        int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+        names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+        return names.stream().limit(MAX_SUGGESTIONS).toList();
     }
 
     /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */

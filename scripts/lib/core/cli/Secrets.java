@@ -77,10 +77,6 @@ public final class Secrets {
         values.values().forEach(value -> value.addPlacesIn(command, typedNames));
     }
 
-    boolean hasValues() {
-        return !values.isEmpty();
-    }
-
     /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
     public String hide(String text) {
         return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -139,6 +135,6 @@ public final class Secrets {
     }
 
     private boolean mayBeIn(String text) {
-        return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+        return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
     }
 }

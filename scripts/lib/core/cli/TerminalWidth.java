@@ -71,21 +71,18 @@ public final class TerminalWidth {
         String text = line.substring(start);
         String continuation = text.startsWith("$ ") ? " \\" : "";
 
-        StringBuilder wrapped = new StringBuilder();
-        StringBuilder current = new StringBuilder(line.substring(0, start));
-        boolean isFirstWord = true;
-        for (String word : WORD.matcher(text).results().map(MatchResult::group).toList()) {
-            if (isFirstWord) {
-                current.append(word);
-                isFirstWord = false;
-            } else if (length(current + " " + word) + continuation.length() > width) {
-                wrapped.append(current).append(continuation).append('\n');
-                current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+        StringJoiner wrapped = new StringJoiner(continuation + "\n");
+        Matcher word = WORD.matcher(text);
+        String current = line.substring(0, start) + (word.find() ? word.group() : "");
+        while (word.find()) {
+            if (length(current + " " + word.group()) + continuation.length() > width) {
+                wrapped.add(current);
+                current = " ".repeat(indentColumns) + word.group();
             } else {
-                current.append(' ').append(word);
+                current += " " + word.group();
             }
         }
-        return wrapped.append(current).toString();
+        return wrapped.add(current).toString();
     }
 
     /** Returns the fallback if the terminal doesn't report its size. */

@@ -20,7 +20,8 @@ import javax.lang.model.element.Modifier;
 /**
  * Generates the end of a standalone script. It copies the classes of {@code scripts/lib/core} that the script uses,
  * and leaves out their unused members. It also finds the methods of the step's own types that only the library calls.
- * A use is recognized by its name and its number of arguments, so a member stays if there is any doubt.
+ * A use is recognized by its name, its owner and its number of arguments. A method that only the JDK or a library
+ * calls therefore needs an annotation, such as {@code @Override}.
  */
 final class SharedCode {
     private static final Path CORE = Path.of("scripts", "lib", "core");

@@ -177,7 +177,7 @@ class AssemblyTest {
             value = {
                 "String | record String() {} | Rename String in scripts/lib/steps/greet",
                 "Extra | import static scripts.lib.core.util.Words.*; record Extra() {} | Refer to a member as",
-                "Extra | import static a.B.main; record Extra() { void run() { main(); } } | Rename main in"
+                "Extra | import static a.B.main; record Extra() { Extra { main(); } } | Rename main in"
             })
     void aNameThatWouldChangeItsMeaningIsRejected(String type, String source, String advice) throws Exception {
         write(STEP + type + ".java", "package scripts.lib.steps.greet; " + source);

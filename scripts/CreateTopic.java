@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: d5b1c6ec
+// The formatter notices an edit by this checksum: e96bc880
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -34,7 +34,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
@@ -709,7 +708,6 @@ public class CreateTopic implements Callable<Integer> {
     /** A topic whose partitions all have a leader and a full ISR. It lists none if the principal may not see them. */
     public record ReadyTopic(
             String name, Origin origin, List<Partition> partitions, long elapsedMs, List<Integer> silentFollowers) {
-
         /** The origin is unknown if the topic exists after a request that got no response. */
         public enum Origin {
             CREATED,
@@ -1007,10 +1005,6 @@ public class CreateTopic implements Callable<Integer> {
             return this == RESPONDS || this == REJECTS;
         }
 
-        public boolean hasFailed() {
-            return this == SILENT || this == CLOSED || this == NO_ROUTE;
-        }
-
         public boolean acceptsConnections() {
             return this != UNKNOWN && this != CLOSED && this != NO_ROUTE;
         }
@@ -1076,7 +1070,8 @@ public class CreateTopic implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -1084,13 +1079,6 @@ public class CreateTopic implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 
@@ -1101,10 +1089,6 @@ public class CreateTopic implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -2048,11 +2032,9 @@ public class CreateTopic implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -3136,23 +3118,18 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -3516,10 +3493,6 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -3579,7 +3552,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -3703,22 +3676,18 @@ public class CreateTopic implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 067d6d00
+// The formatter notices an edit by this checksum: 92db7b10
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -544,10 +544,6 @@ public class KillNode implements Callable<Integer> {
         /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
         static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
 
-        public FaultRequest(List<String> targets, Mode mode, boolean isForced) {
-            this(targets, mode, isForced, EFFECT_TIMEOUT);
-        }
-
         public enum Mode {
             KILL(Target.State.DOWN),
             STOP(Target.State.DOWN),
@@ -887,11 +883,6 @@ public class KillNode implements Callable<Integer> {
 
             int id = container.at("/Config/Labels/" + Container.NODE_LABEL).asInt();
             return new Target(id, Container.of(container).service(), host, port, roles, Container.stateOf(container));
-        }
-
-        /** Returns the lab's containers, whether or not they are running. */
-        public static List<Target> containers() {
-            return new Docker(Duration.ofSeconds(30)).nodes();
         }
     }
 
@@ -2679,7 +2670,6 @@ public class KillNode implements Callable<Integer> {
 
     /** Declares how to reach the nodes. Other commands that reach the nodes have these options too. */
     public static class AccessOptions {
-
         @HelpLayout.Group("Access to the nodes")
         @Option(
                 names = "--runtime",
@@ -3652,20 +3642,6 @@ public class KillNode implements Callable<Integer> {
 
     /** Lists the brokers of a cluster, and reads their settings. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
             return settings(admin, ConfigResource.Type.BROKER, List.of(broker), timeoutMs)
@@ -3708,12 +3684,6 @@ public class KillNode implements Callable<Integer> {
 
         public static List<Integer> ids(Collection<Node> nodes) {
             return nodes.stream().map(Node::id).toList();
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
 
         /**
@@ -4488,18 +4458,6 @@ public class KillNode implements Callable<Integer> {
         }
 
         /**
-         * Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing.
-         */
-        public List<Integer> missing(Set<Integer> downBrokers) {
-            List<Integer> liveIsr = liveIsr(downBrokers);
-            return replicas.stream()
-                    .filter(id -> !liveIsr.contains(id))
-                    .filter(id -> !adding.contains(id) || downBrokers.contains(id))
-                    .sorted()
-                    .toList();
-        }
-
-        /**
          * Other servers may name no replicas, or leave a dead broker in the ISR. Apache Kafka omits an in-sync broker
          * from its list only if that broker lacks the client's listener.
          */
@@ -4524,36 +4482,6 @@ public class KillNode implements Callable<Integer> {
         public boolean isWritableIn(ImpactModel cluster) {
             return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
         }
-
-        /**
-         * Returns the partition's state while the given brokers are down.
-         *
-         * @param canElectLeader whether an active controller is available to replace a dead leader
-         */
-        public PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!hasLeader(downBrokers, canElectLeader)) {
-                return PartitionState.NO_LEADER;
-            }
-
-            int liveCount = liveIsr(downBrokers).size();
-            if (liveCount < minIsr) {
-                return PartitionState.UNDER_MIN_ISR;
-            }
-            if (liveCount == replicas.size() || missing(downBrokers).isEmpty()) {
-                return PartitionState.HEALTHY;
-            }
-            if (liveCount == 1) {
-                return PartitionState.ONE_COPY_LEFT;
-            }
-            return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
-        }
-
-        private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
-            if (!canElectLeader) {
-                return leader >= 0 && !downBrokers.contains(leader);
-            }
-            return isOnline() && !liveIsr(downBrokers).isEmpty();
-        }
     }
 
     /**
@@ -4566,11 +4494,6 @@ public class KillNode implements Callable<Integer> {
         AT_MIN_ISR,
         UNDER_REPLICATED,
         HEALTHY;
-
-        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
-        public boolean blocksWrites() {
-            return this == NO_LEADER || this == UNDER_MIN_ISR;
-        }
 
         /** Returns the name used in the table, such as "no leader". */
         public String label() {
@@ -4826,7 +4749,8 @@ public class KillNode implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -4834,13 +4758,6 @@ public class KillNode implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 
@@ -4860,6 +4777,26 @@ public class KillNode implements Callable<Integer> {
 
         /** How a node connects to its peers. The mechanism matters only with SASL. */
         public record Need(String listener, String protocol, String mechanism) {}
+
+        /** A broker may withhold the value of a setting, so one that has been set is then kept with an empty value. */
+        public static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
+            Map<String, String> values = new HashMap<>();
+            Set<String> clusterWide = new HashSet<>();
+            for (var result : results) {
+                for (var setting : result.configs()) {
+                    boolean isDefault =
+                            setting.configSource() == DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG.id();
+                    if (setting.value() != null || !isDefault) {
+                        values.put(setting.name(), Objects.toString(setting.value(), ""));
+                    }
+                    if (setting.configSource()
+                            == DescribeConfigsResponse.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id()) {
+                        clusterWide.add(setting.name());
+                    }
+                }
+            }
+            return new BrokerSettings(values, clusterWide);
+        }
 
         public boolean isKnown() {
             return !get(LISTENERS).isEmpty();
@@ -5942,11 +5879,9 @@ public class KillNode implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -7188,15 +7123,17 @@ public class KillNode implements Callable<Integer> {
                     .map(address -> "has the wrong address " + Endpoint.address(address) + " for voter " + voter);
         }
 
-        /** Behind a firewall, an address is wrong if it deviates although the node has the same one for the leader. */
+        /**
+         * Even behind a firewall, an address is wrong if it deviates although the node has the same one for the leader.
+         */
         private boolean isFormer(Node address, VoterPorts own, VoterPorts common) {
             List<Node> current = common.addressesOf(address.id());
+            List<Integer> reached = common.votersAt(address);
             boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port());
+            boolean isGone = !own.accepts(address.id()) && (hasOtherPort || common.accepts(address.id()));
             return own.addressesOf(controller).equals(common.addressesOf(controller))
                     && !current.isEmpty()
-                    && common.votersAt(address).isEmpty()
-                    && !own.accepts(address.id())
-                    && (hasOtherPort || common.accepts(address.id()));
+                    && (reached.isEmpty() ? isGone : !reached.contains(address.id()));
         }
 
         /** A broker asks only its bootstrap servers for a new leader. An unknown one may be a load balancer. */
@@ -7716,23 +7653,18 @@ public class KillNode implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -8364,10 +8296,6 @@ public class KillNode implements Callable<Integer> {
             values.values().forEach(value -> value.addPlacesIn(command, typedNames));
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -8427,7 +8355,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -8590,22 +8518,18 @@ public class KillNode implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

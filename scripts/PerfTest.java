@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 0b6fcfab
+// The formatter notices an edit by this checksum: 8dc3ddf6
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -811,7 +811,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Gives the engine its access to Kafka and to the CPU times. Tests substitute clients with known delays. */
     public static class Connector {
-
         public Producer<byte[], byte[]> producer(Properties config) {
             return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         }
@@ -1719,8 +1718,6 @@ public class PerfTest implements Callable<Integer> {
     public static final class ResultFiles {
         private static final int FILE_HEAD_BYTES = 100;
 
-        private ResultFiles() {}
-
         /** The implementation is responsible for closing the stream. */
         interface FileContent {
             void writeTo(OutputStream stream) throws IOException;
@@ -2178,8 +2175,6 @@ public class PerfTest implements Callable<Integer> {
          */
         public static final String LINE_BREAK = "\\r?\\n";
 
-        private PayloadFile() {}
-
         /** Unicode text is converted to UTF-8. In any other encoding, the bytes stay as they are. */
         public static byte[][] readPayloads(Path file, String delimiter) throws IOException {
             // The text and its parts need several times as much memory as the file.
@@ -2205,8 +2200,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Rejects invalid settings with the exit code for a usage error. */
     static final class Usage {
-        private Usage() {}
-
         static void requirePositive(String option, Number value) {
             refuse(value != null && value.longValue() <= 0, option + " must be greater than zero.");
         }
@@ -2649,11 +2642,6 @@ public class PerfTest implements Callable<Integer> {
      * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
     public static final class QuorumRequests {
-        /** Asks through any broker, with the admin client's own timeout. */
-        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
-            return describe(admin, null);
-        }
-
         public static QuorumInfo describe(Admin admin, Integer timeoutMs)
                 throws ExecutionException, InterruptedException {
             return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
@@ -3236,11 +3224,6 @@ public class PerfTest implements Callable<Integer> {
             return this == NO_LEADER || this == UNDER_MIN_ISR;
         }
 
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
         /** Returns the name used in events, such as "no-leader". */
         @Override
         public String toString() {
@@ -3263,11 +3246,6 @@ public class PerfTest implements Callable<Integer> {
         CLOSED,
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
-
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
 
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
@@ -3339,7 +3317,8 @@ public class PerfTest implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -3347,13 +3326,6 @@ public class PerfTest implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 
@@ -3513,10 +3485,6 @@ public class PerfTest implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -4512,11 +4480,9 @@ public class PerfTest implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -5760,23 +5726,18 @@ public class PerfTest implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -6140,10 +6101,6 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -6203,7 +6160,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -6417,22 +6374,18 @@ public class PerfTest implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

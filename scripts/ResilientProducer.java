@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 14598c6f
+// The formatter notices an edit by this checksum: 908c92f9
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -219,7 +219,6 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
     public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
-
         /** The rate and the count are totals across the producers. */
         public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
             public static final Duration FOREVER = Duration.ofDays(36_500);
@@ -751,25 +750,6 @@ public class ResilientProducer implements Callable<Integer> {
             return size == 0 ? Backlog.NONE : new Backlog(size, Duration.of(nowUs() - sentUs.getMin(), MICROS));
         }
 
-        /** Waits for the acknowledgement of a record that was <em>sent</em> after the given System.nanoTime(). */
-        public synchronized boolean awaitAckAfter(int partition, long nanos, Duration timeout)
-                throws InterruptedException {
-            long deadlineNanos = System.nanoTime() + timeout.toNanos();
-            while (!isLater(lastAcknowledgedSendNanos.get(partition), nanos)) {
-                long remainingNanos = deadlineNanos - System.nanoTime();
-                if (ended.getCount() == 0 || remainingNanos <= 0) {
-                    return false;
-                }
-                NANOSECONDS.timedWait(this, remainingNanos);
-            }
-            return true;
-        }
-
-        /** This compares the difference, because System.nanoTime() may overflow. */
-        public static boolean isLater(Long sentNanos, long nanos) {
-            return sentNanos != null && sentNanos - nanos > 0;
-        }
-
         /** The number of records that have no outcome yet, and the age of the oldest one. */
         public record Backlog(int messages, Duration oldest) {
             public static final Backlog NONE = new Backlog(0, Duration.ZERO);
@@ -1090,7 +1070,6 @@ public class ResilientProducer implements Callable<Integer> {
      * producer's first acknowledgement.
      */
     public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {
-
         public enum Phase {
             ONGOING,
             ENDED
@@ -1768,11 +1747,6 @@ public class ResilientProducer implements Callable<Integer> {
      * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
      */
     public static final class QuorumRequests {
-        /** Asks through any broker, with the admin client's own timeout. */
-        public static QuorumInfo describe(Admin admin) throws ExecutionException, InterruptedException {
-            return describe(admin, null);
-        }
-
         public static QuorumInfo describe(Admin admin, Integer timeoutMs)
                 throws ExecutionException, InterruptedException {
             return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
@@ -2355,11 +2329,6 @@ public class ResilientProducer implements Callable<Integer> {
             return this == NO_LEADER || this == UNDER_MIN_ISR;
         }
 
-        /** Returns the name used in the table, such as "no leader". */
-        public String label() {
-            return toString().replace('-', ' ').replace("isr", "ISR");
-        }
-
         /** Returns the name used in events, such as "no-leader". */
         @Override
         public String toString() {
@@ -2382,11 +2351,6 @@ public class ResilientProducer implements Callable<Integer> {
         CLOSED,
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
-
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
 
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
@@ -2456,7 +2420,8 @@ public class ResilientProducer implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -2464,13 +2429,6 @@ public class ResilientProducer implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 
@@ -3608,11 +3566,9 @@ public class ResilientProducer implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -4879,23 +4835,18 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -5259,10 +5210,6 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -5322,7 +5269,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -5446,22 +5393,18 @@ public class ResilientProducer implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

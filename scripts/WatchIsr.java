@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 21249395
+// The formatter notices an edit by this checksum: c5ed6baf
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -34,7 +34,6 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
@@ -828,11 +827,6 @@ public class WatchIsr implements Callable<Integer> {
             this.connection = connection;
             this.settings = settings;
             interval = settings.interval();
-        }
-
-        /** Another thread may call this during a watch. */
-        public void setInterval(Duration interval) {
-            this.interval = interval;
         }
 
         /** If a broker is catching up, this also waits for the first estimate. */
@@ -2062,8 +2056,6 @@ public class WatchIsr implements Callable<Integer> {
         /** No list in a line has more items than this, however large the cluster is. */
         static final int MAX_LISTED = 5;
 
-        private StateText() {}
-
         static List<String> describe(Snapshot now) {
             Map<String, ReplicaCounts> counts = now.countsByTopic();
             List<String> topics = now.topicsWorstFirst().stream()
@@ -2227,8 +2219,6 @@ public class WatchIsr implements Callable<Integer> {
      * node. A request for the quorum has another one, because it blocks its connection while there is no controller.
      */
     public static final class ClusterObserver implements AutoCloseable {
-        private static final int AWAIT_INTERVAL_MS = 100;
-
         /** After this long, the quorum is late, and the ports have to explain why. */
         private static final int LATE_MS = 1_000;
 
@@ -2319,26 +2309,6 @@ public class WatchIsr implements Callable<Integer> {
         /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
         public void followNewCluster() {
             seen.followsNewCluster = true;
-        }
-
-        /** Polls until the state meets the condition or the time is up, and returns the last state. */
-        public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
-            long deadlineMs = nowMs() + timeout.toMillis();
-            ClusterState state = judge();
-            while (true) {
-                long nextMs = nowMs() + AWAIT_INTERVAL_MS;
-                state = poll(state, AWAIT_INTERVAL_MS);
-                if (condition.test(state) || nowMs() > deadlineMs) {
-                    return state;
-                }
-                TimeUnit.MILLISECONDS.sleep(nextMs - nowMs());
-
-                // A slow response may have arrived since the poll, and then no further request is needed.
-                state = judge();
-                if (condition.test(state)) {
-                    return state;
-                }
-            }
         }
 
         /** Sends each request that isn't still pending, and waits up to the given time for those. */
@@ -3034,20 +3004,6 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Lists the brokers of a cluster, and reads their settings. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
-        public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            try {
-                return describe(
-                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
-                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
-                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
-            }
-        }
-
         /** Returns a broker's configuration, which needs no quorum. It is empty if the request fails or is denied. */
         public static Map<String, String> settings(Admin admin, int broker, int timeoutMs) throws InterruptedException {
             return settings(admin, ConfigResource.Type.BROKER, List.of(broker), timeoutMs)
@@ -3104,12 +3060,6 @@ public class WatchIsr implements Callable<Integer> {
 
         public static List<Integer> ids(Collection<Node> nodes) {
             return nodes.stream().map(Node::id).toList();
-        }
-
-        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
-                throws ExecutionException, InterruptedException {
-            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
-            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
 
         /**
@@ -3829,11 +3779,6 @@ public class WatchIsr implements Callable<Integer> {
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE;
 
-        /** Only a running node can reject the credentials. */
-        public boolean hasResponded() {
-            return this == RESPONDS || this == REJECTS;
-        }
-
         public boolean hasFailed() {
             return this == SILENT || this == CLOSED || this == NO_ROUTE;
         }
@@ -4033,7 +3978,8 @@ public class WatchIsr implements Callable<Integer> {
         private static long awakeNanos;
 
         static {
-            Daemons.start("awake-clock", AwakeClock::tick);
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("awake-clock"))
+                    .scheduleWithFixedDelay(AwakeClock::nanoTime, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
         }
 
         public static synchronized long nanoTime() {
@@ -4041,13 +3987,6 @@ public class WatchIsr implements Callable<Integer> {
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
             readNanos = nowNanos;
             return awakeNanos;
-        }
-
-        private static void tick() {
-            while (true) {
-                LockSupport.parkNanos(TICK_NANOS);
-                nanoTime();
-            }
         }
     }
 
@@ -4119,10 +4058,6 @@ public class WatchIsr implements Callable<Integer> {
      * @param isHomeDefault true if the user has named no cluster, and so means the one in their own home
      */
     public record Clients(Properties properties, Duration timeout, String clusterName, boolean isHomeDefault) {
-        public Clients(Properties properties, Duration timeout, String clusterName) {
-            this(properties, timeout, clusterName, false);
-        }
-
         public String addresses() {
             return properties.getProperty("bootstrap.servers");
         }
@@ -5078,11 +5013,9 @@ public class WatchIsr implements Callable<Integer> {
         private String wrap(String[] paragraphs, int columns) {
             String text = adaptAdvice.apply(
                     String.join("\n", paragraphs).replace("%n", "\n").replace("%%", "%"));
-            return String.join(
-                    "\n",
-                    text.lines()
-                            .map(line -> TerminalWidth.wrap(line, columns, 0))
-                            .toList());
+            return text.lines()
+                    .map(line -> TerminalWidth.wrap(line, columns, 0))
+                    .collect(joining("\n"));
         }
 
         private static String lines(String text) {
@@ -6075,23 +6008,18 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Picocli suggests every option with the same first two letters. This keeps those that match for longest. */
         private List<String> similarOptions(CommandLine.UnmatchedArgumentException e) {
-            NavigableMap<Integer, List<String>> bySharedLength = new TreeMap<>();
-            for (String name : e.getSuggestions()) {
-                if (!commandLine.getCommandSpec().findOption(name).hidden()) {
-                    char[] typed =
-                            e.getUnmatched().get(0).replaceFirst("^-+", "--").toCharArray();
-                    int mismatch = Arrays.mismatch(typed, name.toCharArray());
-                    int length = mismatch < 0 ? Integer.MAX_VALUE : mismatch;
-                    bySharedLength
-                            .computeIfAbsent(length, any -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-            return bySharedLength.isEmpty()
-                    ? List.of()
-                    : bySharedLength.lastEntry().getValue().stream()
-                            .limit(MAX_SUGGESTIONS)
-                            .toList();
+            List<String> names = new ArrayList<>(e.getSuggestions());
+            names.removeIf(name -> commandLine.getCommandSpec().findOption(name).hidden());
+            ToIntFunction<String> sharedLength = name -> {
+                String typed = e.getUnmatched().get(0).replaceFirst("^-+", "--");
+                return typed.equals(name)
+                        ? Integer.MAX_VALUE
+                        : Arrays.mismatch(typed.toCharArray(), name.toCharArray());
+            };
+
+            int longest = names.stream().mapToInt(sharedLength).max().orElse(0);
+            names.removeIf(name -> sharedLength.applyAsInt(name) < longest);
+            return names.stream().limit(MAX_SUGGESTIONS).toList();
         }
 
         /** Picocli lists the Java names of an enum's constants, and also the names that users type if those differ. */
@@ -6455,10 +6383,6 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
 
-        boolean hasValues() {
-            return !values.isEmpty();
-        }
-
         /** Masks the output of a user's program or of a library, which may print a secret anywhere. */
         public String hide(String text) {
             return hide("", text, SecretValue.Reach.IN_FOREIGN_TEXT, typedNames);
@@ -6518,7 +6442,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private boolean mayBeIn(String text) {
-            return hasValues() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+            return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
         }
     }
 
@@ -6818,22 +6742,18 @@ public class WatchIsr implements Callable<Integer> {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
-            StringBuilder wrapped = new StringBuilder();
-            StringBuilder current = new StringBuilder(line.substring(0, start));
-            boolean isFirstWord = true;
-            for (String word :
-                    WORD.matcher(text).results().map(MatchResult::group).toList()) {
-                if (isFirstWord) {
-                    current.append(word);
-                    isFirstWord = false;
-                } else if (length(current + " " + word) + continuation.length() > width) {
-                    wrapped.append(current).append(continuation).append('\n');
-                    current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            StringJoiner wrapped = new StringJoiner(continuation + "\n");
+            Matcher word = WORD.matcher(text);
+            String current = line.substring(0, start) + (word.find() ? word.group() : "");
+            while (word.find()) {
+                if (length(current + " " + word.group()) + continuation.length() > width) {
+                    wrapped.add(current);
+                    current = " ".repeat(indentColumns) + word.group();
                 } else {
-                    current.append(' ').append(word);
+                    current += " " + word.group();
                 }
             }
-            return wrapped.append(current).toString();
+            return wrapped.add(current).toString();
         }
 
         /** Returns the fallback if the terminal doesn't report its size. */

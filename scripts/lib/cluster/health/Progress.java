@@ -1,7 +1,5 @@
 package scripts.lib.cluster.health;
 
-import java.util.Optional;
-
 /** How a node followed the metadata log while the health check watched it. */
 enum Progress {
     /** The node was alive after the check began, and has the whole log. */
@@ -12,7 +10,6 @@ enum Progress {
     SILENT,
     /** The quorum couldn't be watched. */
     UNKNOWN;
-
 
     boolean provesAlive() {
         return this == CAUGHT_UP || this == BEHIND;

@@ -1,8 +1,8 @@
 package scripts.lib.cluster.health;
 
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.kafka.QuorumSample;

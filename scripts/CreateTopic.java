@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e96bc880
+// The formatter notices an edit by this checksum: 4af2e99f
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -43,10 +43,13 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
-import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
@@ -1128,10 +1131,13 @@ public class CreateTopic implements Callable<Integer> {
 
     /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
-        private static final int SETTINGS_TIMEOUT_MS = 3_000;
+        private static final int QUORUM_TIMEOUT_MS = 3_000;
 
         /** The view at each address that has responded. Late responses are added too. */
         public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+
+        /** Whether the addresses lead to several quorums that share a cluster ID. */
+        public volatile boolean hasSeparateQuorums;
 
         /** The addresses lead to several clusters, of which Kafka's clients would use a random one. */
         public static final class Ambiguous extends Exit {
@@ -1151,48 +1157,58 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        /** Separate quorums can share a cluster ID, but they have no broker in common. */
-        void requireOneQuorum(Clients clients, NodeView view) throws InterruptedException {
-            for (NodeView other : views.values()) {
-                boolean areListed = view.isApacheKafka()
-                        && !view.isController()
-                        && !view.nodes().isEmpty()
-                        && !other.nodes().isEmpty();
-                if (areListed
-                        && Collections.disjoint(view.nodes(), other.nodes())
-                        && !shareBroker(clients, view, other)) {
-                    throw new Ambiguous(this, "they share an ID, but each has its own quorum and its own brokers");
-                }
-            }
-        }
-
         /**
-         * Two listeners show one broker at different addresses. Only its settings tell that from a copy of the broker.
+         * Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide.
          */
-        private static boolean shareBroker(Clients clients, NodeView view, NodeView other) throws InterruptedException {
-            for (Node broker : view.nodes()) {
-                for (Node namesake : other.nodes()) {
-                    if (broker.id() == namesake.id()) {
-                        List<String> own = listenersOf(clients, broker);
-                        List<String> theirs = listenersOf(clients, namesake);
-                        return own.isEmpty() || theirs.isEmpty() || own.equals(theirs);
-                    }
+        void requireOneQuorum(Clients clients, Contact chosen) throws InterruptedException {
+            List<Node> brokers = chosen.view().nodes().stream()
+                    .filter(node -> !node.isFenced())
+                    .toList();
+            for (var other : views.entrySet()) {
+                boolean isSuspect = !chosen.view().isController()
+                        && !brokers.isEmpty()
+                        && Collections.disjoint(brokers, other.getValue().nodes());
+                if (isSuspect && hasOtherQuorum(clients, chosen.client(), other.getKey())) {
+                    hasSeparateQuorums = true;
+                    throw new Ambiguous(this, "they share an ID, but each has its own quorum");
                 }
             }
-            return false;
         }
 
-        private static List<String> listenersOf(Clients clients, Node broker) throws InterruptedException {
-            try (NodeClient client = new NodeClient(clients, broker)) {
-                return client
-                        .describeSettings(List.of("listeners", "advertised.listeners"), SETTINGS_TIMEOUT_MS)
-                        .stream()
-                        .flatMap(result -> result.configs().stream())
-                        .map(setting -> String.valueOf(setting.value()))
-                        .toList();
-            } catch (NodeClient.Failure e) {
-                return List.of();
+        /** In one quorum, the high watermark that is read second lies between the first and the third. */
+        private static boolean hasOtherQuorum(Clients clients, NodeClient own, String address)
+                throws InterruptedException {
+            var request = new DescribeQuorumRequest.Builder(
+                    DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
+            List<DescribeQuorumResponseData.PartitionData> logs = new ArrayList<>();
+            Set<Object> voters = new HashSet<>();
+            Set<Object> endpoints = new HashSet<>();
+            try (NodeClient other =
+                    new NodeClient(clients, Endpoint.parse(address).get(0))) {
+                for (NodeClient client : List.of(own, other, own)) {
+                    var response = (DescribeQuorumResponse) client.send(request, QUORUM_TIMEOUT_MS);
+                    if (!Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())) {
+                        return false;
+                    }
+                    var log = response.data().topics().get(0).partitions().get(0);
+                    logs.add(log);
+                    voters.add(log.currentVoters().stream()
+                            .map(voter -> voter.replicaId())
+                            .sorted()
+                            .toList());
+                    endpoints.add(response.data().nodes());
+                }
+            } catch (NodeClient.Failure | UnsupportedVersionException e) {
+                return false;
             }
+
+            // A broker before version 3.9 reports no endpoints.
+            endpoints.remove(new DescribeQuorumResponseData.NodeCollection());
+            long second = logs.get(1).highWatermark();
+            return voters.size() > 1
+                    || endpoints.size() > 1
+                    || second < logs.get(0).highWatermark()
+                    || second > logs.get(2).highWatermark();
         }
     }
 
@@ -1591,7 +1607,7 @@ public class CreateTopic implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
-                    choice.requireOneQuorum(clients, chosen.view);
+                    choice.requireOneQuorum(clients, chosen);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -2635,19 +2651,6 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns the metadata without any topics. */
         public MetadataResponse metadata(int timeoutMs) throws Failure, InterruptedException {
             return (MetadataResponse) send(new MetadataRequest.Builder(List.of(), true), timeoutMs);
-        }
-
-        /** Reads some settings of this client's broker. */
-        public List<DescribeConfigsResponseData.DescribeConfigsResult> describeSettings(
-                List<String> names, int timeoutMs) throws Failure, InterruptedException {
-            var resource = new DescribeConfigsRequestData.DescribeConfigsResource()
-                    .setResourceType(ConfigResource.Type.BROKER.id())
-                    .setResourceName(node.idString())
-                    .setConfigurationKeys(names);
-            var request = new DescribeConfigsRequestData().setResources(List.of(resource));
-            return ((DescribeConfigsResponse) send(new DescribeConfigsRequest.Builder(request), timeoutMs))
-                    .data()
-                    .results();
         }
 
         private static List<Node> sorted(Map<Integer, Node> nodesById) {

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 92db7b10
+// The formatter notices an edit by this checksum: 4d524a4b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -386,28 +386,23 @@ public class KillNode implements Callable<Integer> {
          * Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow.
          */
         void awaitRejoining(List<Target> nodes) throws Exception {
-            awaitResponses(nodes);
-            if (nodes.isEmpty()) {
-                return;
-            }
+            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+            List<Target> maybeHidden = nodes.stream()
+                    .filter(node -> isExternal && !node.isBroker())
+                    .toList();
+            awaitResponses(
+                    nodes.stream().filter(node -> !maybeHidden.contains(node)).toList());
 
-            try (ClusterObserver observer = ClusterObserver.open(
-                    clientsFor(runtime.kind() == RuntimeKind.EXTERNAL ? List.of() : runtime.nodes()),
-                    ClusterObserver.Scope.QUORUM)) {
-                ClusterState state = observer.await(
-                        now -> now.isConclusive() && nodes.stream().noneMatch(node -> node.isLeftOutIn(now)),
-                        clients.timeout());
-                for (Target node : nodes) {
-                    if (node.isLeftOutIn(state)) {
-                        throw new Exit(
-                                MISSED,
-                                node.name()
-                                        + " is running, but hasn't rejoined the quorum within --timeout. Check its"
-                                        + " log, or run './jbang health'.");
-                    }
+            // A node without known roles may have a guessed ID.
+            List<Target> identified = nodes.stream()
+                    .filter(node -> isExternal || !node.roles().isEmpty())
+                    .toList();
+            if (!identified.isEmpty()) {
+                Rejoining rejoining = new Rejoining(isExternal ? clients : clientsFor(runtime.nodes()), identified);
+                if (!rejoining.await() && !maybeHidden.isEmpty()) {
+                    awaitResponses(maybeHidden);
+                    rejoining.await();
                 }
-            } catch (Contact.Unreachable noBroker) {
-                // Dedicated controllers must be able to start before the first broker.
             }
         }
 
@@ -625,13 +620,13 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
-        boolean isLeftOutIn(ClusterState cluster) {
-            boolean isFenced = cluster.brokers().stream().anyMatch(broker -> broker.id() == id && broker.isFenced());
-            boolean isNew = isBroker() || cluster.seenFetching().contains(id);
+        boolean isLeftOutIn(ClusterState cluster, boolean isBroker) {
+            boolean isBack = isBroker
+                    ? cluster.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced())
+                    : cluster.seenFetching().contains(id);
             return cluster.activeQuorum()
-                    .filter(quorum -> isFenced
-                            || !isNew
-                            || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                    .filter(quorum ->
+                            !isBack || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
                     .isPresent();
         }
 
@@ -1972,6 +1967,59 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
+     * Waits until restored nodes follow the active controller. An open port doesn't prove that the quorum accepts them.
+     */
+    record Rejoining(Clients clients, List<Target> nodes) {
+        /** Dedicated controllers must be able to start before the first broker, so they don't wait long for one. */
+        private static final Duration BROKER_SEARCH_LIMIT = Duration.ofSeconds(10);
+
+        /** Returns false if there is no quorum, or if this client has no way to describe it. */
+        boolean await() throws Exception {
+            Clients searching = nodes.stream().anyMatch(Target::isBroker)
+                    ? clients
+                    : clients.withTimeout(Collections.min(List.of(clients.timeout(), BROKER_SEARCH_LIMIT)));
+            try (ClusterObserver observer = ClusterObserver.open(searching, ClusterObserver.Scope.ALL_NODES)) {
+                List<Target> brokers = findBrokers(observer.contact.view().listsFenced());
+                ClusterState state = observer.await(
+                        now -> now.isConclusive() && findLeftOut(now, brokers).isEmpty(), clients.timeout());
+
+                Optional<Target> leftOut = findLeftOut(state, brokers);
+                if (leftOut.isPresent()) {
+                    throw new Exit(
+                            MISSED,
+                            leftOut.get().name()
+                                    + " hasn't rejoined the cluster within --timeout. Check its log, or run './jbang"
+                                    + " health'.");
+                } else if (state.status() == QuorumStatus.NOT_SHOWN || state.status() == QuorumStatus.FAILED) {
+                    throw new Exit(INCOMPLETE, "The active controller didn't say whether the nodes have rejoined.");
+                }
+                return state.activeQuorum().isPresent();
+            } catch (Contact.Unreachable noBroker) {
+                return false;
+            }
+        }
+
+        /** Before Kafka 4.0, only its replicas show that a fenced node is a broker. */
+        private List<Target> findBrokers(boolean areFencedListed) throws Exception {
+            List<Target> brokers = new ArrayList<>();
+            for (Target node : nodes) {
+                boolean mayBeUnlisted = !areFencedListed && node.state() == Target.State.UNKNOWN;
+                if (node.isBroker()
+                        || (mayBeUnlisted && new Selector(clients, nodes).hasReplicas(String.valueOf(node.id())))) {
+                    brokers.add(node);
+                }
+            }
+            return brokers;
+        }
+
+        private Optional<Target> findLeftOut(ClusterState state, List<Target> brokers) {
+            return nodes.stream()
+                    .filter(node -> node.isLeftOutIn(state, brokers.contains(node)))
+                    .findFirst();
+        }
+    }
+
+    /**
      * How to reach the nodes. Either command may be null.
      *
      * @param allowsOtherContainers whether --runtime docker also means containers that kraft-lab didn't create
@@ -2230,7 +2278,7 @@ public class KillNode implements Callable<Integer> {
             throw new Exit(USAGE, "There is no node '" + word + "'. The nodes are " + nodes + ".");
         }
 
-        private boolean hasReplicas(String id) throws Exception {
+        boolean hasReplicas(String id) throws Exception {
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 Admin admin = client.admin();
                 return admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get().values().stream()
@@ -2331,7 +2379,7 @@ public class KillNode implements Callable<Integer> {
                         .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
                     ImpactModel before = modelOf(state, mismatches);
                     effects.addAll(topics.effects(before, before.without(failing)));
-                    topics.unreachableLeaders(before.without(failing), findOutOfReach(state))
+                    topics.unreachableLeaders(before.without(failing), findOutOfReach(state, peers))
                             .ifPresent(effects::add);
                 } else {
                     effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
@@ -2347,9 +2395,10 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
-        private List<Integer> findOutOfReach(ClusterState state) {
-            return idsOf(node ->
-                    state.portOf(node.id()) == PortState.REJECTS || (node.isGoneIn(state) && isFetching(node, state)));
+        private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers) {
+            return idsOf(node -> state.portOf(node.id()) == PortState.REJECTS
+                    || peers.hasFailedToRespond(node.id())
+                    || (node.isGoneIn(state) && isFetching(node, state)));
         }
 
         private static boolean isFetching(Target node, ClusterState state) {
@@ -2440,6 +2489,7 @@ public class KillNode implements Callable<Integer> {
         private final ClusterState state;
         private final QuorumSample quorum;
         private final PortKnocks knocks = new PortKnocks();
+        private final Map<Integer, BrokerSettings> settings = new HashMap<>();
 
         /** The attempts start at once, so that a firewall's silence passes while the admin client connects. */
         PeerQuery(ClusterState state, List<Integer> failing) {
@@ -2452,21 +2502,35 @@ public class KillNode implements Callable<Integer> {
 
         List<Mismatch> findMismatches(Admin admin, List<Integer> liveBrokers, int timeoutMs)
                 throws InterruptedException {
-            Map<Integer, BrokerSettings> settings = new HashMap<>();
-            ClusterNodes.settings(admin, ConfigResource.Type.BROKER, liveBrokers, timeoutMs)
+            List<Node> brokers = state.brokers().stream()
+                    .filter(broker -> !broker.isFenced() && liveBrokers.contains(broker.id()))
+                    .toList();
+            ClusterNodes.settings(admin, ConfigResource.Type.BROKER, ClusterNodes.ids(brokers), timeoutMs)
                     .forEach((id, values) -> settings.put(id, new BrokerSettings(values, Set.of())));
-            Peers peers =
-                    new Peers(quorum.leader(), quorum.voterIds(), quorum.caughtUp(), quorum.endpoints(), settings);
+
+            // Before version 3.9, only a broker's settings have the voters' addresses.
+            List<Node> reported = quorum.endpoints().isEmpty()
+                    ? settings.values().stream()
+                            .map(BrokerSettings::staticVoters)
+                            .findFirst()
+                            .orElse(List.of())
+                    : quorum.endpoints();
+            Peers peers = new Peers(
+                    quorum.leader(), quorum.isDynamic(), quorum.voterIds(), quorum.caughtUp(), reported, settings);
 
             Map<Node, PortState> ports = new HashMap<>();
             if (quorum.leader() >= 0) {
                 knocks.start(peers.addresses());
                 peers.addresses().forEach(address -> ports.put(address, knocks.stateOf(address)));
             }
-            List<Node> brokers = state.brokers().stream()
-                    .filter(broker -> liveBrokers.contains(broker.id()))
-                    .toList();
             return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
+        }
+
+        /** If only some brokers have described their settings, the address of another leads elsewhere or rejects us. */
+        boolean hasFailedToRespond(int broker) {
+            return settings.containsKey(broker)
+                    && !settings.get(broker).isKnown()
+                    && settings.values().stream().anyMatch(BrokerSettings::isKnown);
         }
     }
 
@@ -4590,6 +4654,11 @@ public class KillNode implements Callable<Integer> {
             return leader >= 0 && followers().size() * 2 > voters.size();
         }
 
+        /** Only a dynamic quorum records its voters' directories. An upgraded one may still have the static setting. */
+        public boolean isDynamic() {
+            return voters.stream().anyMatch(voter -> !voter.directoryId.equals(Uuid.ZERO_UUID));
+        }
+
         public List<Integer> voterIds() {
             return voters.stream().map(Replica::id).sorted().toList();
         }
@@ -4661,6 +4730,7 @@ public class KillNode implements Callable<Integer> {
     public static final int UNREACHABLE = 10;
     public static final int NO_CONTROLLER = 11;
     public static final int REFUSED = 12;
+    public static final int INCOMPLETE = 14;
     public static final int MISSED = 15;
     public static final int INTERRUPTED = 130;
 
@@ -4850,21 +4920,18 @@ public class KillNode implements Callable<Integer> {
                     .orElse("PLAINTEXT");
         }
 
-        /** The list is empty in a dynamic quorum. */
         public List<Node> staticVoters() {
             return ClusterNodes.parseVoters(get("controller.quorum.voters"));
         }
 
         List<Node> bootstrapControllers() {
             String servers = get("controller.quorum.bootstrap.servers");
-            return servers.isEmpty() ? List.of() : Endpoint.parse(servers);
+            return servers.isEmpty() ? staticVoters() : Endpoint.parse(servers);
         }
 
         /** Returns the address that a combined node would announce as the active controller, if it has set one. */
         Optional<Node> advertisedControllerAddress(int node) {
-            // The voters of a static quorum use the addresses in their own settings instead.
             return find(node, get(ADVERTISED_LISTENERS), needForControllers().listener)
-                    .filter(found -> staticVoters().isEmpty())
                     .filter(found -> !found.host().isEmpty());
         }
 
@@ -4926,6 +4993,10 @@ public class KillNode implements Callable<Integer> {
             return new Clients(propertiesWith(overrides), timeout, clusterName, isHomeDefault);
         }
 
+        public Clients withTimeout(Duration other) {
+            return new Clients(properties, other, clusterName, isHomeDefault);
+        }
+
         /** Calls a client's constructor, and reports rejected properties as a usage error. */
         public static <T> T create(Function<Properties, T> constructor, Properties config) {
             try {
@@ -4942,10 +5013,13 @@ public class KillNode implements Callable<Integer> {
 
     /** Compares the clusters behind a list of addresses. Another cluster may have taken a dead node's port. */
     public static final class ClusterChoice {
-        private static final int SETTINGS_TIMEOUT_MS = 3_000;
+        private static final int QUORUM_TIMEOUT_MS = 3_000;
 
         /** The view at each address that has responded. Late responses are added too. */
         public final Map<String, NodeView> views = new ConcurrentSkipListMap<>();
+
+        /** Whether the addresses lead to several quorums that share a cluster ID. */
+        public volatile boolean hasSeparateQuorums;
 
         /** The addresses lead to several clusters, of which Kafka's clients would use a random one. */
         public static final class Ambiguous extends Exit {
@@ -4965,55 +5039,66 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** Separate quorums can share a cluster ID, but they have no broker in common. */
-        void requireOneQuorum(Clients clients, NodeView view) throws InterruptedException {
-            for (NodeView other : views.values()) {
-                boolean areListed = view.isApacheKafka()
-                        && !view.isController()
-                        && !view.nodes().isEmpty()
-                        && !other.nodes().isEmpty();
-                if (areListed
-                        && Collections.disjoint(view.nodes(), other.nodes())
-                        && !shareBroker(clients, view, other)) {
-                    throw new Ambiguous(this, "they share an ID, but each has its own quorum and its own brokers");
-                }
-            }
-        }
-
         /**
-         * Two listeners show one broker at different addresses. Only its settings tell that from a copy of the broker.
+         * Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide.
          */
-        private static boolean shareBroker(Clients clients, NodeView view, NodeView other) throws InterruptedException {
-            for (Node broker : view.nodes()) {
-                for (Node namesake : other.nodes()) {
-                    if (broker.id() == namesake.id()) {
-                        List<String> own = listenersOf(clients, broker);
-                        List<String> theirs = listenersOf(clients, namesake);
-                        return own.isEmpty() || theirs.isEmpty() || own.equals(theirs);
-                    }
+        void requireOneQuorum(Clients clients, Contact chosen) throws InterruptedException {
+            List<Node> brokers = chosen.view().nodes().stream()
+                    .filter(node -> !node.isFenced())
+                    .toList();
+            for (var other : views.entrySet()) {
+                boolean isSuspect = !chosen.view().isController()
+                        && !brokers.isEmpty()
+                        && Collections.disjoint(brokers, other.getValue().nodes());
+                if (isSuspect && hasOtherQuorum(clients, chosen.client(), other.getKey())) {
+                    hasSeparateQuorums = true;
+                    throw new Ambiguous(this, "they share an ID, but each has its own quorum");
                 }
             }
-            return false;
         }
 
-        private static List<String> listenersOf(Clients clients, Node broker) throws InterruptedException {
-            try (NodeClient client = new NodeClient(clients, broker)) {
-                return client
-                        .describeSettings(List.of("listeners", "advertised.listeners"), SETTINGS_TIMEOUT_MS)
-                        .stream()
-                        .flatMap(result -> result.configs().stream())
-                        .map(setting -> String.valueOf(setting.value()))
-                        .toList();
-            } catch (NodeClient.Failure e) {
-                return List.of();
+        /** In one quorum, the high watermark that is read second lies between the first and the third. */
+        private static boolean hasOtherQuorum(Clients clients, NodeClient own, String address)
+                throws InterruptedException {
+            var request = new DescribeQuorumRequest.Builder(
+                    DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
+            List<DescribeQuorumResponseData.PartitionData> logs = new ArrayList<>();
+            Set<Object> voters = new HashSet<>();
+            Set<Object> endpoints = new HashSet<>();
+            try (NodeClient other =
+                    new NodeClient(clients, Endpoint.parse(address).get(0))) {
+                for (NodeClient client : List.of(own, other, own)) {
+                    var response = (DescribeQuorumResponse) client.send(request, QUORUM_TIMEOUT_MS);
+                    if (!Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())) {
+                        return false;
+                    }
+                    var log = response.data().topics().get(0).partitions().get(0);
+                    logs.add(log);
+                    voters.add(log.currentVoters().stream()
+                            .map(voter -> voter.replicaId())
+                            .sorted()
+                            .toList());
+                    endpoints.add(response.data().nodes());
+                }
+            } catch (NodeClient.Failure | UnsupportedVersionException e) {
+                return false;
             }
+
+            // A broker before version 3.9 reports no endpoints.
+            endpoints.remove(new DescribeQuorumResponseData.NodeCollection());
+            long second = logs.get(1).highWatermark();
+            return voters.size() > 1
+                    || endpoints.size() > 1
+                    || second < logs.get(0).highWatermark()
+                    || second > logs.get(2).highWatermark();
         }
 
         /** A cluster is meant if it alone advertises all of the addresses, and serves at least half of them. */
         public boolean isMeant(NodeView view) {
             List<NodeView> others =
                     views.values().stream().filter(view::isOtherCluster).toList();
-            return advertisesAll(view)
+            return !hasSeparateQuorums
+                    && advertisesAll(view)
                     && others.size() * 2 <= views.size()
                     && others.stream().noneMatch(this::advertisesAll);
         }
@@ -5438,7 +5523,7 @@ public class KillNode implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
-                    choice.requireOneQuorum(clients, chosen.view);
+                    choice.requireOneQuorum(clients, chosen);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -6289,12 +6374,17 @@ public class KillNode implements Callable<Integer> {
             return !doesNameWork && isLoopback(endpoint.host());
         }
 
-        /** Call this only for a host that has been tried, so that its address is cached. */
         public static boolean isLoopback(String host) {
+            Set<InetAddress> addresses = resolve(host);
+            return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+        }
+
+        /** Call this only for a host that has been tried, so that its addresses are cached. */
+        static Set<InetAddress> resolve(String host) {
             try {
-                return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+                return Set.copyOf(List.of(InetAddress.getAllByName(host)));
             } catch (UnknownHostException e) {
-                return false;
+                return Set.of();
             }
         }
     }
@@ -7022,6 +7112,7 @@ public class KillNode implements Callable<Integer> {
      */
     public record Peers(
             int controller,
+            boolean isDynamic,
             Collection<Integer> voters,
             Collection<Integer> liveVoters,
             List<Node> reported,
@@ -7029,7 +7120,7 @@ public class KillNode implements Callable<Integer> {
         /** Returns the addresses whose ports the rules need. */
         public List<Node> addresses() {
             Stream<Node> configured = settings.values().stream()
-                    .flatMap(own -> Stream.concat(own.staticVoters().stream(), own.bootstrapControllers().stream()));
+                    .flatMap(own -> (isStatic(own) ? own.staticVoters() : own.bootstrapControllers()).stream());
             return Stream.concat(quorumAddresses().stream(), configured)
                     .distinct()
                     .toList();
@@ -7038,13 +7129,17 @@ public class KillNode implements Callable<Integer> {
         /** The quorum learns a restarted voter's new address only after seconds, but an election uses it at once. */
         public List<Node> quorumAddresses() {
             Stream<Node> advertised = liveVoters.stream()
-                    .filter(voter -> voter != controller)
+                    .filter(voter -> voter != controller && !isStatic(settingsOf(voter)))
                     .flatMap(voter -> settingsOf(voter).advertisedControllerAddress(voter).stream());
             return Stream.concat(advertised, reported.stream()).distinct().toList();
         }
 
         public BrokerSettings settingsOf(int node) {
             return settings.getOrDefault(node, BrokerSettings.UNKNOWN);
+        }
+
+        private boolean isStatic(BrokerSettings own) {
+            return !isDynamic && !own.staticVoters().isEmpty();
         }
 
         public VoterPorts portsOf(List<Node> addresses, Map<Node, PortState> ports) {
@@ -7095,8 +7190,7 @@ public class KillNode implements Callable<Integer> {
         private Optional<String> whyNotAsController(int node, int peer) {
             BrokerSettings own = settingsOf(node);
             BrokerSettings.Need need = own.needForControllers();
-            boolean isComparable =
-                    own.staticVoters().isEmpty() || settingsOf(peer).hasListener(need.listener());
+            boolean isComparable = !isStatic(own) || settingsOf(peer).hasListener(need.listener());
             return isComparable && !need.listener().isEmpty() ? whyNotOffered(need, peer) : Optional.empty();
         }
 
@@ -7106,7 +7200,7 @@ public class KillNode implements Callable<Integer> {
 
         /** Each node of a static quorum has its own list of the voters. Otherwise, all use the quorum's list. */
         private Optional<String> whyNotFound(int node, int voter, Map<Node, PortState> ports) {
-            List<Node> listed = settingsOf(node).staticVoters();
+            List<Node> listed = isStatic(settingsOf(node)) ? settingsOf(node).staticVoters() : List.of();
             VoterPorts common = portsOf(quorumAddresses(), ports);
             VoterPorts own = listed.isEmpty() ? common : portsOf(listed, ports);
             if (!listed.isEmpty() && own.addressesOf(voter).isEmpty()) {
@@ -7129,7 +7223,8 @@ public class KillNode implements Callable<Integer> {
         private boolean isFormer(Node address, VoterPorts own, VoterPorts common) {
             List<Node> current = common.addressesOf(address.id());
             List<Integer> reached = common.votersAt(address);
-            boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port());
+            boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port())
+                    && !settingsOf(address.id()).staticVoters().contains(address);
             boolean isGone = !own.accepts(address.id()) && (hasOtherPort || common.accepts(address.id()));
             return own.addressesOf(controller).equals(common.addressesOf(controller))
                     && !current.isEmpty()
@@ -7143,9 +7238,18 @@ public class KillNode implements Callable<Integer> {
                     || servers.stream().anyMatch(server -> {
                         List<Integer> reached = common.votersAt(server);
                         return reached.isEmpty()
-                                ? ports.get(server) != PortState.CLOSED || !common.accepts(controller)
+                                ? !common.accepts(controller) || mayLeadElsewhere(server, ports.get(server), common)
                                 : reached.stream().anyMatch(voter -> voter != controller && liveVoters.contains(voter));
                     });
+        }
+
+        private boolean mayLeadElsewhere(Node server, PortState port, VoterPorts common) {
+            boolean isLeadersAlias = port == PortState.OPEN
+                    && common.addressesOf(controller).stream()
+                            .anyMatch(leader -> leader.port() == server.port()
+                                    && LoopbackNames.resolve(leader.host())
+                                            .equals(LoopbackNames.resolve(server.host())));
+            return port != PortState.CLOSED && !isLeadersAlias;
         }
     }
 

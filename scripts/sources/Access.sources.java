@@ -44,6 +44,7 @@
 //SOURCES ../lib/steps/killnode/Placement.java
 //SOURCES ../lib/steps/killnode/Plan.java
 //SOURCES ../lib/steps/killnode/Predictor.java
+//SOURCES ../lib/steps/killnode/Rejoining.java
 //SOURCES ../lib/steps/killnode/RuntimeKind.java
 //SOURCES ../lib/steps/killnode/Selector.java
 //SOURCES ../lib/steps/killnode/Target.java

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ClusterChoice;
+import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.NodeView;
@@ -64,14 +66,24 @@ final class AddressSurvey {
     }
 
     /** Returns one problem for each cluster, if the bootstrap addresses already disagree. */
-    static List<NodeProblem> explain(ClusterChoice choice) {
-        List<AddressView> views = choice.views.entrySet().stream()
+    static List<NodeProblem> explain(ClusterChoice.Ambiguous failure, ClusterConnection cluster)
+            throws ExecutionException, InterruptedException {
+        List<AddressView> views = failure.choice.views.entrySet().stream()
                 .map(each -> new AddressView(each.getKey(), each.getValue(), Optional.empty(), Optional.empty()))
                 .toList();
-        List<AddressView> clusters = AddressView.distinctClusters(views);
+        if (!failure.choice.hasSeparateQuorums) {
+            return toProblems(AddressView.distinctClusters(views));
+        }
 
-        // Copies of one broker differ only in their addresses.
-        return toProblems(clusters.size() > 1 ? clusters : views);
+        ExecutorService executor = Executors.newCachedThreadPool();
+        try {
+            var connection = new HealthConnection(cluster, views.get(0).address(), Duration.ZERO);
+            return Optional.of(new AddressSurvey(connection, views.get(0).view(), executor).findSeparateClusters())
+                    .filter(problems -> !problems.isEmpty())
+                    .orElseThrow(() -> failure);
+        } finally {
+            executor.shutdownNow();
+        }
     }
 
     private List<AddressView> findClusters(List<Respondent> respondents)

@@ -11,8 +11,7 @@ import scripts.lib.core.peers.LoopbackNames;
 
 /**
  * Judges the addresses of one listener from which the brokers fetch. A follower needs only its leader's address, so a
- * broker's own can
- * be wrong until it leads a partition.
+ * broker's own can be wrong until it leads a partition.
  *
  * @param running the brokers that respond to this client and aren't fenced
  * @param ports how each known address reacted to a connection

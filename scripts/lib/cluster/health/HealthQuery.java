@@ -55,7 +55,7 @@ public final class HealthQuery {
         try {
             return observe(cluster, nodeToRestart, dataDir);
         } catch (ClusterChoice.Ambiguous e) {
-            return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e.choice));
+            return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e, cluster));
         }
     }
 
@@ -109,8 +109,17 @@ public final class HealthQuery {
         Peers peers() {
             Map<Integer, BrokerSettings> settings = new TreeMap<>();
             running().forEach(broker -> settings.put(broker.id(), brokerQuery.settingsOf(broker.id())));
+            boolean isDynamic = quorumQuery
+                    .observation()
+                    .filter(seen -> seen.last().isDynamic())
+                    .isPresent();
             return new Peers(
-                    quorum.controller(), quorum.voters(), quorum.liveVoters(), quorumQuery.endpoints(), settings);
+                    quorum.controller(),
+                    isDynamic,
+                    quorum.voters(),
+                    quorum.liveVoters(),
+                    quorumQuery.endpoints(),
+                    settings);
         }
     }
 

@@ -89,8 +89,7 @@ final class QuorumQuery {
 
     /**
      * Returns how each of the controllers' addresses reacts to a connection. A voter may have started or stopped while
-     * it
-     * was watched, so a refusal is tried again, and so is the port of a voter that isn't alive.
+     * it was watched, so a refusal is tried again, and so is the port of a voter that isn't alive.
      */
     Map<Node, PortState> controllerPorts(List<Node> addresses, List<Integer> absentVoters) {
         firstKnocks.start(addresses);

@@ -90,8 +90,7 @@ final class RestartRisks {
 
     /**
      * Kafka keeps a leader, or replaces it with the first in-sync replica of the assignment. A lagging or silent
-     * replica
-     * may have left the ISR by then, so the one after it counts too.
+     * replica may have left the ISR by then, so the one after it counts too.
      */
     private List<Integer> possibleLeaders(PartitionReplicas partition) {
         // The metadata omits a leader that lacks this client's listener.

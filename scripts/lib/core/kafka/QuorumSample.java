@@ -77,6 +77,11 @@ public record QuorumSample(
         return leader >= 0 && followers().size() * 2 > voters.size();
     }
 
+    /** Only a dynamic quorum records its voters' directories. An upgraded one may still have the static setting. */
+    public boolean isDynamic() {
+        return voters.stream().anyMatch(voter -> !voter.directoryId.equals(Uuid.ZERO_UUID));
+    }
+
     public List<Integer> voterIds() {
         return voters.stream().map(Replica::id).sorted().toList();
     }

@@ -103,14 +103,13 @@ public record BrokerSettings(Map<String, String> values, Set<String> clusterWide
                 .orElse("PLAINTEXT");
     }
 
-    /** The list is empty in a dynamic quorum. */
     public List<Node> staticVoters() {
         return ClusterNodes.parseVoters(get("controller.quorum.voters"));
     }
 
     List<Node> bootstrapControllers() {
         String servers = get("controller.quorum.bootstrap.servers");
-        return servers.isEmpty() ? List.of() : Endpoint.parse(servers);
+        return servers.isEmpty() ? staticVoters() : Endpoint.parse(servers);
     }
 
     /**
@@ -128,9 +127,7 @@ public record BrokerSettings(Map<String, String> values, Set<String> clusterWide
 
     /** Returns the address that a combined node would announce as the active controller, if it has set one. */
     Optional<Node> advertisedControllerAddress(int node) {
-        // The voters of a static quorum use the addresses in their own settings instead.
         return find(node, get(ADVERTISED_LISTENERS), needForControllers().listener)
-                .filter(found -> staticVoters().isEmpty())
                 .filter(found -> !found.host().isEmpty());
     }
 

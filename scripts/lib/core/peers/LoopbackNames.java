@@ -2,9 +2,10 @@ package scripts.lib.core.peers;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.kafka.PortState;
 
@@ -28,12 +29,17 @@ public final class LoopbackNames {
         return !doesNameWork && isLoopback(endpoint.host());
     }
 
-    /** Call this only for a host that has been tried, so that its address is cached. */
     public static boolean isLoopback(String host) {
+        Set<InetAddress> addresses = resolve(host);
+        return !addresses.isEmpty() && addresses.stream().allMatch(InetAddress::isLoopbackAddress);
+    }
+
+    /** Call this only for a host that has been tried, so that its addresses are cached. */
+    static Set<InetAddress> resolve(String host) {
         try {
-            return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
+            return Set.copyOf(List.of(InetAddress.getAllByName(host)));
         } catch (UnknownHostException e) {
-            return false;
+            return Set.of();
         }
     }
 }

@@ -23,6 +23,7 @@ import scripts.lib.core.kafka.PortState;
  */
 public record Peers(
         int controller,
+        boolean isDynamic,
         Collection<Integer> voters,
         Collection<Integer> liveVoters,
         List<Node> reported,
@@ -31,20 +32,24 @@ public record Peers(
     /** Returns the addresses whose ports the rules need. */
     public List<Node> addresses() {
         Stream<Node> configured = settings.values().stream()
-                .flatMap(own -> Stream.concat(own.staticVoters().stream(), own.bootstrapControllers().stream()));
+                .flatMap(own -> (isStatic(own) ? own.staticVoters() : own.bootstrapControllers()).stream());
         return Stream.concat(quorumAddresses().stream(), configured).distinct().toList();
     }
 
     /** The quorum learns a restarted voter's new address only after seconds, but an election uses it at once. */
     public List<Node> quorumAddresses() {
         Stream<Node> advertised = liveVoters.stream()
-                .filter(voter -> voter != controller)
+                .filter(voter -> voter != controller && !isStatic(settingsOf(voter)))
                 .flatMap(voter -> settingsOf(voter).advertisedControllerAddress(voter).stream());
         return Stream.concat(advertised, reported.stream()).distinct().toList();
     }
 
     public BrokerSettings settingsOf(int node) {
         return settings.getOrDefault(node, BrokerSettings.UNKNOWN);
+    }
+
+    private boolean isStatic(BrokerSettings own) {
+        return !isDynamic && !own.staticVoters().isEmpty();
     }
 
     public VoterPorts portsOf(List<Node> addresses, Map<Node, PortState> ports) {
@@ -95,7 +100,7 @@ public record Peers(
     private Optional<String> whyNotAsController(int node, int peer) {
         BrokerSettings own = settingsOf(node);
         BrokerSettings.Need need = own.needForControllers();
-        boolean isComparable = own.staticVoters().isEmpty() || settingsOf(peer).hasListener(need.listener());
+        boolean isComparable = !isStatic(own) || settingsOf(peer).hasListener(need.listener());
         return isComparable && !need.listener().isEmpty() ? whyNotOffered(need, peer) : Optional.empty();
     }
 
@@ -105,7 +110,7 @@ public record Peers(
 
     /** Each node of a static quorum has its own list of the voters. Otherwise, all use the quorum's list. */
     private Optional<String> whyNotFound(int node, int voter, Map<Node, PortState> ports) {
-        List<Node> listed = settingsOf(node).staticVoters();
+        List<Node> listed = isStatic(settingsOf(node)) ? settingsOf(node).staticVoters() : List.of();
         VoterPorts common = portsOf(quorumAddresses(), ports);
         VoterPorts own = listed.isEmpty() ? common : portsOf(listed, ports);
         if (!listed.isEmpty() && own.addressesOf(voter).isEmpty()) {
@@ -125,7 +130,8 @@ public record Peers(
     private boolean isFormer(Node address, VoterPorts own, VoterPorts common) {
         List<Node> current = common.addressesOf(address.id());
         List<Integer> reached = common.votersAt(address);
-        boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port());
+        boolean hasOtherPort = current.stream().noneMatch(known -> known.port() == address.port())
+                && !settingsOf(address.id()).staticVoters().contains(address);
         boolean isGone = !own.accepts(address.id()) && (hasOtherPort || common.accepts(address.id()));
         return own.addressesOf(controller).equals(common.addressesOf(controller))
                 && !current.isEmpty()
@@ -139,8 +145,16 @@ public record Peers(
                 || servers.stream().anyMatch(server -> {
                     List<Integer> reached = common.votersAt(server);
                     return reached.isEmpty()
-                            ? ports.get(server) != PortState.CLOSED || !common.accepts(controller)
+                            ? !common.accepts(controller) || mayLeadElsewhere(server, ports.get(server), common)
                             : reached.stream().anyMatch(voter -> voter != controller && liveVoters.contains(voter));
                 });
+    }
+
+    private boolean mayLeadElsewhere(Node server, PortState port, VoterPorts common) {
+        boolean isLeadersAlias = port == PortState.OPEN
+                && common.addressesOf(controller).stream()
+                        .anyMatch(leader -> leader.port() == server.port()
+                                && LoopbackNames.resolve(leader.host()).equals(LoopbackNames.resolve(server.host())));
+        return port != PortState.CLOSED && !isLeadersAlias;
     }
 }

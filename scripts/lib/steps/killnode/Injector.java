@@ -2,7 +2,6 @@ package scripts.lib.steps.killnode;
 
 import static java.util.stream.Collectors.joining;
 import static scripts.lib.core.util.ExitCodes.FAILED;
-import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.REFUSED;
 
 import java.time.Duration;
@@ -23,9 +22,7 @@ import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.NodeClient;
-import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
-import scripts.lib.core.observer.ClusterObserver;
 import scripts.lib.core.util.Await;
 import scripts.lib.core.util.ExitCodes.Exit;
 
@@ -128,28 +125,22 @@ public final class Injector {
 
     /** Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow. */
     void awaitRejoining(List<Target> nodes) throws Exception {
-        awaitResponses(nodes);
-        if (nodes.isEmpty()) {
-            return;
-        }
+        boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+        List<Target> maybeHidden =
+                nodes.stream().filter(node -> isExternal && !node.isBroker()).toList();
+        awaitResponses(
+                nodes.stream().filter(node -> !maybeHidden.contains(node)).toList());
 
-        try (ClusterObserver observer = ClusterObserver.open(
-                clientsFor(runtime.kind() == RuntimeKind.EXTERNAL ? List.of() : runtime.nodes()),
-                ClusterObserver.Scope.QUORUM)) {
-            ClusterState state = observer.await(
-                    now -> now.isConclusive() && nodes.stream().noneMatch(node -> node.isLeftOutIn(now)),
-                    clients.timeout());
-            for (Target node : nodes) {
-                if (node.isLeftOutIn(state)) {
-                    throw new Exit(
-                            MISSED,
-                            node.name()
-                                    + " is running, but hasn't rejoined the quorum within --timeout. Check its log, or"
-                                    + " run './jbang health'.");
-                }
+        // A node without known roles may have a guessed ID.
+        List<Target> identified = nodes.stream()
+                .filter(node -> isExternal || !node.roles().isEmpty())
+                .toList();
+        if (!identified.isEmpty()) {
+            Rejoining rejoining = new Rejoining(isExternal ? clients : clientsFor(runtime.nodes()), identified);
+            if (!rejoining.await() && !maybeHidden.isEmpty()) {
+                awaitResponses(maybeHidden);
+                rejoining.await();
             }
-        } catch (Contact.Unreachable noBroker) {
-            // Dedicated controllers must be able to start before the first broker.
         }
     }
 

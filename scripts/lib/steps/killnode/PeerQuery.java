@@ -21,6 +21,7 @@ final class PeerQuery {
     private final ClusterState state;
     private final QuorumSample quorum;
     private final PortKnocks knocks = new PortKnocks();
+    private final Map<Integer, BrokerSettings> settings = new HashMap<>();
 
     /** The attempts start at once, so that a firewall's silence passes while the admin client connects. */
     PeerQuery(ClusterState state, List<Integer> failing) {
@@ -32,19 +33,34 @@ final class PeerQuery {
     }
 
     List<Mismatch> findMismatches(Admin admin, List<Integer> liveBrokers, int timeoutMs) throws InterruptedException {
-        Map<Integer, BrokerSettings> settings = new HashMap<>();
-        ClusterNodes.settings(admin, ConfigResource.Type.BROKER, liveBrokers, timeoutMs)
+        List<Node> brokers = state.brokers().stream()
+                .filter(broker -> !broker.isFenced() && liveBrokers.contains(broker.id()))
+                .toList();
+        ClusterNodes.settings(admin, ConfigResource.Type.BROKER, ClusterNodes.ids(brokers), timeoutMs)
                 .forEach((id, values) -> settings.put(id, new BrokerSettings(values, Set.of())));
-        Peers peers = new Peers(quorum.leader(), quorum.voterIds(), quorum.caughtUp(), quorum.endpoints(), settings);
+
+        // Before version 3.9, only a broker's settings have the voters' addresses.
+        List<Node> reported = quorum.endpoints().isEmpty()
+                ? settings.values().stream()
+                        .map(BrokerSettings::staticVoters)
+                        .findFirst()
+                        .orElse(List.of())
+                : quorum.endpoints();
+        Peers peers = new Peers(
+                quorum.leader(), quorum.isDynamic(), quorum.voterIds(), quorum.caughtUp(), reported, settings);
 
         Map<Node, PortState> ports = new HashMap<>();
         if (quorum.leader() >= 0) {
             knocks.start(peers.addresses());
             peers.addresses().forEach(address -> ports.put(address, knocks.stateOf(address)));
         }
-        List<Node> brokers = state.brokers().stream()
-                .filter(broker -> liveBrokers.contains(broker.id()))
-                .toList();
         return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
+    }
+
+    /** If only some brokers have described their settings, the address of another leads elsewhere or rejects us. */
+    boolean hasFailedToRespond(int broker) {
+        return settings.containsKey(broker)
+                && !settings.get(broker).isKnown()
+                && settings.values().stream().anyMatch(BrokerSettings::isKnown);
     }
 }

@@ -138,7 +138,7 @@ public record Selector(Clients clients, List<Target> known) {
         throw new Exit(USAGE, "There is no node '" + word + "'. The nodes are " + nodes + ".");
     }
 
-    private boolean hasReplicas(String id) throws Exception {
+    boolean hasReplicas(String id) throws Exception {
         try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
             Admin admin = client.admin();
             return admin.describeTopics(admin.listTopics().names().get()).allTopicNames().get().values().stream()

@@ -38,13 +38,12 @@ public record Target(int id, String name, String host, int port, String roles, S
     }
 
     /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
-    boolean isLeftOutIn(ClusterState cluster) {
-        boolean isFenced = cluster.brokers().stream().anyMatch(broker -> broker.id() == id && broker.isFenced());
-        boolean isNew = isBroker() || cluster.seenFetching().contains(id);
+    boolean isLeftOutIn(ClusterState cluster, boolean isBroker) {
+        boolean isBack = isBroker
+                ? cluster.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced())
+                : cluster.seenFetching().contains(id);
         return cluster.activeQuorum()
-                .filter(quorum -> isFenced
-                        || !isNew
-                        || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                .filter(quorum -> !isBack || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
                 .isPresent();
     }
 

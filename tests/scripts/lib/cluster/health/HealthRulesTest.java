@@ -44,7 +44,7 @@ class HealthRulesTest {
                         .map(id -> new BrokerStatus(new Node(id, "10.0.0." + id, 1), PortState.RESPONDS))
                         .toList(),
                 Set.of(),
-                new Peers(7, VOTERS, VOTERS, List.of(), known),
+                new Peers(7, false, VOTERS, VOTERS, List.of(), known),
                 Map.of(),
                 new HealthSnapshot.Topics(
                         List.of(partition),

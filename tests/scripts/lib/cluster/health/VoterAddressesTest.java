@@ -93,7 +93,7 @@ class VoterAddressesTest {
     private static boolean canRestart(VoterAddresses addresses, int node) {
         List<Integer> voters = addresses.quorum().voters();
         Map<Node, PortState> ports = addresses.ports().ports();
-        var peers = new Peers(1, voters, voters, List.copyOf(ports.keySet()), Map.of());
+        var peers = new Peers(1, false, voters, voters, List.copyOf(ports.keySet()), Map.of());
         var health = new ClusterHealth(
                 addresses.quorum(),
                 List.of(),

@@ -22,6 +22,7 @@ class PeersTest {
     private static final List<Node> REPORTED = ClusterNodes.parseVoters(STATIC_VOTERS);
 
     private final Map<Integer, Map<String, String>> settings = new TreeMap<>();
+    private boolean isDynamic;
 
     private void set(String nodes, String pairs) {
         for (char digit : nodes.toCharArray()) {
@@ -44,7 +45,7 @@ class PeersTest {
     private String mismatches(PortState ofVoters, PortState ofOthers) {
         Map<Integer, BrokerSettings> brokers = new TreeMap<>();
         settings.forEach((id, values) -> brokers.put(id, new BrokerSettings(values, Set.of())));
-        Peers peers = new Peers(1, VOTERS, VOTERS, REPORTED, brokers);
+        Peers peers = new Peers(1, isDynamic, VOTERS, VOTERS, REPORTED, brokers);
 
         Map<Node, PortState> ports = new HashMap<>();
         for (Node address : peers.addresses()) {
@@ -100,6 +101,7 @@ class PeersTest {
     @CsvSource(delimiter = '|', textBlock = """
         only the leader  | 10.0.0.1:3            | CLOSED  | 4>>2 4>>3
         a former address | 10.0.0.1:3,10.0.0.2:9 | CLOSED  | 4>>2 4>>3
+        its other name   | [::ffff:10.0.0.1]:3   | OPEN    | 4>>2 4>>3
         another voter    | 10.0.0.1:3,10.0.0.3:3 | CLOSED  | ''
         a load balancer  | 10.0.0.9:3            | OPEN    | ''
         an internal name | quorum.invalid:3      | UNKNOWN | ''
@@ -110,6 +112,23 @@ class PeersTest {
         set("1234", "controller.quorum.voters= controller.quorum.bootstrap.servers=" + servers);
 
         assertEquals(expected, mismatches(PortState.OPEN, ofOthers), situation);
+    }
+
+    @Test
+    void anUpgradedQuorumUsesItsStaticVotersOnlyToFindTheLeader() {
+        configure();
+        isDynamic = true;
+        set("1234", "controller.quorum.voters=1@10.0.0.1:3,2@10.0.0.2:3");
+
+        assertEquals("", mismatches(PortState.OPEN, PortState.CLOSED));
+    }
+
+    @Test
+    void aVotersNewPortIsRightAlthoughTheLeaderStillHasTheOldOne() {
+        configure();
+        set("234", "controller.quorum.voters=" + STATIC_VOTERS.replace("3:3", "3:9"));
+
+        assertEquals("", mismatches(PortState.NO_ROUTE, PortState.NO_ROUTE));
     }
 
     @Test

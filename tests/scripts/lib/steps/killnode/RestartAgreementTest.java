@@ -1,10 +1,14 @@
 package scripts.lib.steps.killnode;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,14 +83,40 @@ class RestartAgreementTest {
         assertTrue(run.exits(exitCode).err().contains("hasn't rejoined") == hasLostItsVote, run.toString());
     }
 
-    /** The two servers list the same node IDs. Only the settings show whether they are listeners of one cluster. */
+    @Test
+    void startNodeAcceptsAFetchingControllerWhosePortRefuses() throws Exception {
+        start(PlantedBrokers.Kind.PART_LISTENER);
+        brokers.replicas = List.of(1, 2);
+        brokers.isr = List.of(1, 2);
+        brokers.controllerPorts.put(3, Ports.reserve(1).get(0));
+
+        run(KillNode::run, "3 --restore --start-command true").exits(Cli.OK);
+    }
+
+    @Test
+    void startNodeWaitsUntilTheBrokerIsUnfenced() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.fenced = Set.of(3);
+        var start = CompletableFuture.supplyAsync(() -> run(KillNode::run, "3 --restore --start-command true"));
+
+        TestCluster.await(
+                "repeated requests",
+                () -> start.isDone() || Collections.frequency(List.copyOf(brokers.asked), ApiKeys.DESCRIBE_QUORUM) > 5);
+        assertFalse(start.isDone());
+        brokers.fenced = Set.of();
+
+        start.get().exits(Cli.OK);
+    }
+
+    /** The two servers list the same node IDs. Only the quorums show whether they are listeners of one cluster. */
     @ParameterizedTest
-    @CsvSource({"true, 0", "false, 12"})
-    void copiesOfAClusterAreRefused(boolean isOneCluster, int exitCode) throws Exception {
+    @CsvSource({"true, 0, 0", "false, 0, 12", "true, 7, 12"})
+    void copiesOfAClusterAreRefused(boolean haveSameVoters, long highWatermark, int exitCode) throws Exception {
         start(PlantedBrokers.Kind.KAFKA_4);
         try (var copy = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            if (isOneCluster) {
-                copy.interBrokerPorts.put(1, brokers.controllerPort(1));
+            copy.quorumHighWatermark = highWatermark;
+            if (haveSameVoters) {
+                brokers.voters.forEach(id -> copy.controllerPorts.put(id, brokers.controllerPort(id)));
             }
             String both = brokers.address() + "," + copy.address();
 

@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3d938e1e
+// The formatter notices an edit by this checksum: f28ab362
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -2640,19 +2640,6 @@ public class PerfTest implements Callable<Integer> {
 
     // ---- Requests to the nodes and the quorum, from scripts/lib/core/observer ----
 
-    /**
-     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
-     * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
-     */
-    public static final class QuorumRequests {
-        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
-                throws ExecutionException, InterruptedException {
-            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
-                    .quorumInfo()
-                    .get();
-        }
-    }
-
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
         /** A shorter wait is normal latency, not a stall. */
@@ -3560,15 +3547,14 @@ public class PerfTest implements Callable<Integer> {
         /**
          * Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide.
          */
-        void requireOneQuorum(Clients clients, Contact chosen) throws InterruptedException {
-            List<Node> brokers = chosen.view().nodes().stream()
-                    .filter(node -> !node.isFenced())
-                    .toList();
+        void requireOneQuorum(Clients clients, NodeClient client, NodeView view) throws InterruptedException {
+            List<Node> brokers =
+                    view.nodes().stream().filter(node -> !node.isFenced()).toList();
             for (var other : views.entrySet()) {
-                boolean isSuspect = !chosen.view().isController()
+                boolean isSuspect = !view.isController()
                         && !brokers.isEmpty()
                         && Collections.disjoint(brokers, other.getValue().nodes());
-                if (isSuspect && hasOtherQuorum(clients, chosen.client(), other.getKey())) {
+                if (isSuspect && hasOtherQuorum(clients, client, other.getKey())) {
                     hasSeparateQuorums = true;
                     throw new Ambiguous(this, "they share an ID, but each has its own quorum");
                 }
@@ -3578,15 +3564,13 @@ public class PerfTest implements Callable<Integer> {
         /** In one quorum, the high watermark that is read second lies between the first and the third. */
         private static boolean hasOtherQuorum(Clients clients, NodeClient own, String address)
                 throws InterruptedException {
-            var request = new DescribeQuorumRequest.Builder(
-                    DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
             List<DescribeQuorumResponseData.PartitionData> logs = new ArrayList<>();
             Set<Object> voters = new HashSet<>();
             Set<Object> endpoints = new HashSet<>();
             try (NodeClient other =
                     new NodeClient(clients, Endpoint.parse(address).get(0))) {
                 for (NodeClient client : List.of(own, other, own)) {
-                    var response = (DescribeQuorumResponse) client.send(request, QUORUM_TIMEOUT_MS);
+                    var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), QUORUM_TIMEOUT_MS);
                     if (!Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())) {
                         return false;
                     }
@@ -4025,7 +4009,7 @@ public class PerfTest implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow();
                     choice.requireOnly(chosen.view);
-                    choice.requireOneQuorum(clients, chosen);
+                    choice.requireOneQuorum(clients, chosen.client, chosen.view);
                     if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                         throw new Exit(
                                 REFUSED,
@@ -5504,6 +5488,25 @@ public class PerfTest implements Callable<Integer> {
         /** Fills in a format string, with the same digits in every locale. */
         public static String fill(String pattern, Object... values) {
             return String.format(Locale.ROOT, pattern, values);
+        }
+    }
+
+    /**
+     * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
+     * doesn't prove that there is an active controller. {@code QuorumSample} decides that.
+     */
+    public static final class QuorumRequests {
+        /** Returns the request for one particular node. A broker forwards it to the active controller. */
+        public static DescribeQuorumRequest.Builder request() {
+            return new DescribeQuorumRequest.Builder(
+                    DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
+        }
+
+        public static QuorumInfo describe(Admin admin, Integer timeoutMs)
+                throws ExecutionException, InterruptedException {
+            return admin.describeMetadataQuorum(new DescribeMetadataQuorumOptions().timeoutMs(timeoutMs))
+                    .quorumInfo()
+                    .get();
         }
     }
 

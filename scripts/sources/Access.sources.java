@@ -15,7 +15,6 @@
 //SOURCES ../lib/core/kafka/QuorumStatus.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/peers/BrokerSettings.java

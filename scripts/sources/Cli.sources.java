@@ -35,6 +35,7 @@
 //SOURCES ../lib/core/connection/Failures.java
 //SOURCES ../lib/core/connection/LabCluster.java
 //SOURCES ../lib/core/connection/NodeClient.java
+//SOURCES ../lib/core/connection/QuorumRequests.java
 //SOURCES ../lib/core/kafka/NodeView.java
 //SOURCES ../lib/core/kafka/PortState.java
 //SOURCES ../lib/core/util/AwakeClock.java

@@ -17,5 +17,4 @@
 //SOURCES ../lib/core/cli/StatusArea.java
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/os/PortOwner.java

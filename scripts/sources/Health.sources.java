@@ -69,7 +69,6 @@
 //SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/peers/BrokerSettings.java
 //SOURCES ../lib/core/peers/LoopbackNames.java
 //SOURCES ../lib/core/peers/Mismatch.java

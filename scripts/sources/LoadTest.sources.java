@@ -21,6 +21,7 @@
 //SOURCES ../lib/core/connection/LabCluster.java
 //SOURCES ../lib/core/connection/LeaderConnections.java
 //SOURCES ../lib/core/connection/NodeClient.java
+//SOURCES ../lib/core/connection/QuorumRequests.java
 //SOURCES ../lib/core/kafka/Acks.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/kafka/ClusterNodes.java
@@ -31,7 +32,6 @@
 //SOURCES ../lib/core/kafka/PartitionReplicas.java
 //SOURCES ../lib/core/kafka/PartitionState.java
 //SOURCES ../lib/core/kafka/PortState.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/util/AwakeClock.java

@@ -27,7 +27,6 @@
 //SOURCES ../lib/core/kafka/MinIsrs.java
 //SOURCES ../lib/core/kafka/PartitionReplicas.java
 //SOURCES ../lib/core/kafka/PartitionState.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Phrases.java

@@ -13,4 +13,3 @@
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/kafka/QuorumSample.java
-//SOURCES ../lib/core/observer/QuorumRequests.java

@@ -14,4 +14,3 @@
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/connection/OffsetRequests.java
 //SOURCES ../lib/core/connection/RoundTrip.java
-//SOURCES ../lib/core/observer/QuorumRequests.java

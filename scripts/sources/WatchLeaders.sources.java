@@ -21,4 +21,3 @@
 //SOURCES ../lib/core/kafka/QuorumStatus.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumRequests.java

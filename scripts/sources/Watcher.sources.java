@@ -18,6 +18,7 @@
 //SOURCES ../lib/core/connection/Failures.java
 //SOURCES ../lib/core/connection/LabCluster.java
 //SOURCES ../lib/core/connection/NodeClient.java
+//SOURCES ../lib/core/connection/QuorumRequests.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/kafka/BrokerState.java
 //SOURCES ../lib/core/kafka/ClusterJudge.java
@@ -36,7 +37,6 @@
 //SOURCES ../lib/core/kafka/Reassignments.java
 //SOURCES ../lib/core/observer/ClusterObserver.java
 //SOURCES ../lib/core/observer/NodeLine.java
-//SOURCES ../lib/core/observer/QuorumRequests.java
 //SOURCES ../lib/core/util/Await.java
 //SOURCES ../lib/core/util/AwakeClock.java
 //SOURCES ../lib/core/util/Daemons.java

@@ -26,7 +26,7 @@ class SharedClassesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "CreateTopic, ConnectedAdmin Numbers Phrases",
+        "CreateTopic, ConnectedAdmin Numbers Phrases QuorumRequests",
         "PerfTest, EarlierResult LeaderConnections ConnectedAdmin Acks AffectedPartition ByteSize ClientHints"
                 + " MinIsrCap MinIsrs Numbers PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe"
                 + " StallDiagnosis Terminal",

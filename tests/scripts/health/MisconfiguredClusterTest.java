@@ -121,7 +121,9 @@ class MisconfiguredClusterTest {
         assertSays(run(Health::run, "--restart=2"), Cli.REFUSED, "Voter 3 advertises", "localhost:1");
 
         // A static quorum doesn't use the advertised address.
-        brokers.settings.put("controller.quorum.voters", "3@localhost:" + brokers.controllerPort(3));
+        String voters = "1@localhost:%d,2@localhost:%d,3@localhost:%d"
+                .formatted(brokers.controllerPort(1), brokers.controllerPort(2), brokers.controllerPort(3));
+        brokers.settings.put("controller.quorum.voters", voters);
         run(Health::run).exits(Cli.OK);
     }
 
@@ -169,7 +171,10 @@ class MisconfiguredClusterTest {
 
         brokers.endOffset = 0;
         brokers.interBrokerPorts.put(2, 2);
-        assertSays(run(Health::run), Cli.OK, "The inter-broker address of brokers 2, 3 can't be checked");
+        assertSays(run(Health::run), Cli.MISSED, "Brokers 2, 3 advertise inter-broker addresses");
+
+        brokers.interBrokerPorts.put(1, 3);
+        assertSays(run(Health::run), Cli.OK, "The inter-broker address of brokers 1, 2, 3 can't be checked");
     }
 
     /** Debian maps a machine's own name to loopback. The JVM reads its hosts file only once, so it needs a process. */

@@ -9,9 +9,9 @@ import org.apache.kafka.common.errors.ApiException;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
-import scripts.lib.core.observer.QuorumRequests;
 
 /**
  * Looks at where partitions end whose acknowledged offsets could not all be reached: twice, since a high watermark that

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.observer.QuorumRequests;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Await;

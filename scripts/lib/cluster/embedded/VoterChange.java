@@ -10,7 +10,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.observer.QuorumRequests;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.os.LocalProcess;
 
 /** Changes who votes in a running cluster with a dynamic quorum (KIP-853). */

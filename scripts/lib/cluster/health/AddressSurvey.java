@@ -22,9 +22,9 @@ import scripts.lib.core.connection.ClusterChoice;
 import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.QuorumSample;
-import scripts.lib.core.observer.QuorumRequests;
 
 /** Asks each bootstrap address and each advertised address which cluster and which quorum it belongs to. */
 final class AddressSurvey {

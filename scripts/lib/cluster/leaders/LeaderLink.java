@@ -9,8 +9,8 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.connection.NetworkClients;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
-import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.AwakeClock;
 
 /**

@@ -26,10 +26,10 @@ import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.ClusterConnection;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
-import scripts.lib.core.observer.QuorumRequests;
 import scripts.lib.core.util.AwakeClock;
 import scripts.lib.core.util.Reporter;
 

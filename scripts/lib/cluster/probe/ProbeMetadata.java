@@ -10,10 +10,10 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
-import scripts.lib.core.observer.QuorumRequests;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {

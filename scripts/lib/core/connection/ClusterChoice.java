@@ -11,10 +11,8 @@ import java.util.Set;
 import java.util.concurrent.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.DescribeQuorumResponse;
 import scripts.lib.core.kafka.NodeView;
 
@@ -47,14 +45,14 @@ public final class ClusterChoice {
     }
 
     /** Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide. */
-    void requireOneQuorum(Clients clients, Contact chosen) throws InterruptedException {
+    void requireOneQuorum(Clients clients, NodeClient client, NodeView view) throws InterruptedException {
         List<Node> brokers =
-                chosen.view().nodes().stream().filter(node -> !node.isFenced()).toList();
+                view.nodes().stream().filter(node -> !node.isFenced()).toList();
         for (var other : views.entrySet()) {
-            boolean isSuspect = !chosen.view().isController()
+            boolean isSuspect = !view.isController()
                     && !brokers.isEmpty()
                     && Collections.disjoint(brokers, other.getValue().nodes());
-            if (isSuspect && hasOtherQuorum(clients, chosen.client(), other.getKey())) {
+            if (isSuspect && hasOtherQuorum(clients, client, other.getKey())) {
                 hasSeparateQuorums = true;
                 throw new Ambiguous(this, "they share an ID, but each has its own quorum");
             }
@@ -63,14 +61,12 @@ public final class ClusterChoice {
 
     /** In one quorum, the high watermark that is read second lies between the first and the third. */
     private static boolean hasOtherQuorum(Clients clients, NodeClient own, String address) throws InterruptedException {
-        var request = new DescribeQuorumRequest.Builder(
-                DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
         List<DescribeQuorumResponseData.PartitionData> logs = new ArrayList<>();
         Set<Object> voters = new HashSet<>();
         Set<Object> endpoints = new HashSet<>();
         try (NodeClient other = new NodeClient(clients, Endpoint.parse(address).get(0))) {
             for (NodeClient client : List.of(own, other, own)) {
-                var response = (DescribeQuorumResponse) client.send(request, QUORUM_TIMEOUT_MS);
+                var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), QUORUM_TIMEOUT_MS);
                 if (!Set.of(Errors.NONE).containsAll(response.errorCounts().keySet())) {
                     return false;
                 }

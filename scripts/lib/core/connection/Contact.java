@@ -156,7 +156,7 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                         .findFirst()
                         .orElseThrow();
                 choice.requireOnly(chosen.view);
-                choice.requireOneQuorum(clients, chosen);
+                choice.requireOneQuorum(clients, chosen.client, chosen.view);
                 if (clients.isHomeDefault() && LabCluster.belongsToAnotherHome(chosen.view.clusterId())) {
                     throw new Exit(
                             REFUSED,

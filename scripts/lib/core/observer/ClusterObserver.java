@@ -17,6 +17,7 @@ import scripts.lib.core.connection.Contact;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.LabCluster;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.kafka.ClusterJudge;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ClusterState;

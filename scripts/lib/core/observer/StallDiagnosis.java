@@ -15,6 +15,7 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.kafka.Acks;
 import scripts.lib.core.kafka.AffectedPartition;
 import scripts.lib.core.kafka.ClusterNodes;

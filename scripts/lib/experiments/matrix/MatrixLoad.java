@@ -16,7 +16,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.observer.QuorumRequests;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;

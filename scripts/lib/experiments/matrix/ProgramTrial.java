@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.observer.QuorumRequests;
+import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.util.Await;
 import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;

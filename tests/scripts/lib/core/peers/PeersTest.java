@@ -60,16 +60,16 @@ class PeersTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-        a sound cluster        | broker.rack=a                                                     | ''
-        a change of listener   | inter.broker.listener.name=a                                      | ''
-        an added mechanism     | sasl.enabled.mechanisms=GSSAPI,PLAIN                              | ''
-        withheld mechanisms    | sasl.enabled.mechanisms=                                          | ''
-        a dropped listener     | listeners=A://:1,C://:3 inter.broker.listener.name=A              | 1>3 2>3 4>3
-        an unadvertised one    | advertised.listeners=A://a:1 inter.broker.listener.name=A         | 1>3 2>3 4>3
-        another protocol       | listener.security.protocol.map=A:PLAINTEXT,B:SSL,C:SASL_SSL       | 1>3 2>3 3>1 3>2 3>4 4>3
-        a removed mechanism    | listener.name.b.sasl.enabled.mechanisms=GSSAPI                    | 1>3 2>3 4>3
-        a new mechanism        | sasl.mechanism.inter.broker.protocol=GSSAPI                       | 3>1 3>2 3>4
-        a controller mechanism | listener.name.c.sasl.enabled.mechanisms=GSSAPI                    | 1>>3 2>>3 4>>3
+        a sound cluster        | broker.rack=a                                               | ''
+        a change of listener   | inter.broker.listener.name=a                                | ''
+        an added mechanism     | sasl.enabled.mechanisms=GSSAPI,PLAIN                        | ''
+        withheld mechanisms    | sasl.enabled.mechanisms=                                    | ''
+        a dropped listener     | listeners=A://:1,C://:3 inter.broker.listener.name=A        | 1>3 2>3 4>3
+        an unadvertised one    | advertised.listeners=A://a:1 inter.broker.listener.name=A   | 1>3 2>3 4>3
+        another protocol       | listener.security.protocol.map=A:PLAINTEXT,B:SSL,C:SASL_SSL | 1>3 2>3 3>1 3>2 3>4 4>3
+        a removed mechanism    | listener.name.b.sasl.enabled.mechanisms=GSSAPI              | 1>3 2>3 4>3
+        a new mechanism        | sasl.mechanism.inter.broker.protocol=GSSAPI                 | 3>1 3>2 3>4
+        a controller mechanism | listener.name.c.sasl.enabled.mechanisms=GSSAPI              | 1>>3 2>>3 4>>3
         """)
     void aPeerMustOfferWhatANodeUses(String situation, String settingsOfNode3, String expected) {
         configure();

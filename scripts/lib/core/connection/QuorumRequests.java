@@ -1,6 +1,6 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 
-package scripts.lib.core.observer;
+package scripts.lib.core.connection;
 
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -11,7 +11,7 @@ import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
  * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
- * doesn't prove that there is an active controller. {@link QuorumSample} decides that.
+ * doesn't prove that there is an active controller. {@code QuorumSample} decides that.
  */
 public final class QuorumRequests {
     private QuorumRequests() {}

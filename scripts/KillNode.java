@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: d1d83869
+// The formatter notices an edit by this checksum: ed7554be
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -104,7 +104,8 @@ import picocli.CommandLine.TypeConversionException;
                     + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
                     + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
             "",
-            "start-node restores nodes after any of these faults, and waits until they have rejoined the cluster."
+            "start-node restores nodes after any of these faults, and waits until they have rejoined the quorum, if"
+                    + " there is one. To wait for their replicas too, use 'watch-isr --until in-sync'."
         },
         customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
 public class KillNode implements Callable<Integer> {
@@ -244,8 +245,21 @@ public class KillNode implements Callable<Integer> {
             injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
-        injector.awaitRejoining(noWait ? List.of() : injector.affected());
+        awaitRejoining(injector, injector.affected());
         requireEffect(injection);
+    }
+
+    private void awaitRejoining(Injector injector, List<Target> nodes) throws Exception {
+        if (!noWait && injector.lacksVoters()) {
+            injector.awaitResponses(
+                    nodes.stream().filter(node -> !node.isBroker()).toList());
+            for (Target node : nodes) {
+                injector.runtime().requireAlive(node);
+            }
+            output.say("There is no quorum yet, and a broker needs one to finish starting. Start more voters.");
+        } else if (!noWait) {
+            injector.awaitRejoining(nodes);
+        }
     }
 
     private static void requireEffect(Injector.Injection injection) {
@@ -274,7 +288,7 @@ public class KillNode implements Callable<Integer> {
         } else {
             injector.restore(failed, report);
             try {
-                injector.awaitRejoining(noWait ? List.of() : nodes);
+                awaitRejoining(injector, nodes);
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }
@@ -380,6 +394,20 @@ public class KillNode implements Callable<Integer> {
                 Exit exit = Failures.toExit(e, clients.clusterName());
                 return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
             }
+        }
+
+        /** Returns true if the runtime shows that too few voters are running for a broker to finish starting. */
+        boolean lacksVoters() throws Exception {
+            boolean knowsAllNodes = runtime.kind() != RuntimeKind.EXTERNAL && !(runtime instanceof OtherContainers);
+            List<Target> voters = knowsAllNodes
+                    ? runtime.nodes().stream().filter(Target::isVoter).toList()
+                    : List.of();
+            return !voters.isEmpty()
+                    && voters.stream()
+                                            .filter(node -> node.state() == Target.State.DOWN)
+                                            .count()
+                                    * 2
+                            >= voters.size();
         }
 
         /**
@@ -2379,7 +2407,7 @@ public class KillNode implements Callable<Integer> {
                         .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
                     ImpactModel before = modelOf(state, mismatches);
                     effects.addAll(topics.effects(before, before.without(failing)));
-                    topics.unreachableLeaders(before.without(failing), findOutOfReach(state, peers))
+                    topics.unreachableLeaders(before.without(failing), failing, findOutOfReach(state, peers, failing))
                             .ifPresent(effects::add);
                 } else {
                     effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
@@ -2395,10 +2423,11 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
-        private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers) {
-            return idsOf(node -> state.portOf(node.id()) == PortState.REJECTS
-                    || peers.hasFailedToRespond(node.id())
-                    || (node.isGoneIn(state) && isFetching(node, state)));
+        private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers, List<Integer> failing) {
+            return idsOf(node -> !failing.contains(node.id())
+                    && (state.portOf(node.id()) == PortState.REJECTS
+                            || peers.hasFailedToRespond(node.id())
+                            || (node.isGoneIn(state) && isFetching(node, state))));
         }
 
         private static boolean isFetching(Target node, ClusterState state) {
@@ -2623,22 +2652,32 @@ public class KillNode implements Callable<Integer> {
             return effects;
         }
 
-        /** Kafka replaces a leader with the first in-sync replica, whether or not clients can reach that broker. */
-        Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> outOfReach) {
+        Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> failing, List<Integer> outOfReach) {
             List<TopicPartition> atRisk = partitions.stream()
-                    .filter(each -> after.downBrokers().contains(each.leader()) && !outOfReach.contains(each.leader()))
-                    .filter(each -> each.replicas().stream()
-                            .filter(id -> each.isr().contains(id)
-                                    && (outOfReach.contains(id)
-                                            || !after.downBrokers().contains(id)))
-                            .limit(1)
-                            .anyMatch(next -> outOfReach.contains(next) || unlisted.contains(next)))
+                    .filter(each -> !Collections.disjoint(each.isr(), failing))
+                    .filter(each -> nextLeaderOf(each, after, outOfReach)
+                            .filter(next ->
+                                    next != each.leader() && (outOfReach.contains(next) || unlisted.contains(next)))
+                            .isPresent())
                     .map(PartitionReplicas::partition)
                     .toList();
             String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
             String sentence = "This client can't reach the next leader of " + names + ".";
             return Optional.of(new Effect(Effect.Risk.HARM, sentence, "unreachable-leader", List.of(names)))
                     .filter(unused -> !atRisk.isEmpty());
+        }
+
+        /**
+         * Kafka keeps a leader, or replaces it with the first in-sync replica, whether or not clients can reach that
+         * broker.
+         * The metadata omits a leader that has no address for this client.
+         */
+        private Optional<Integer> nextLeaderOf(PartitionReplicas each, ImpactModel after, List<Integer> outOfReach) {
+            Stream<Integer> current = each.leader() < 0 ? unlisted.stream() : Stream.of(each.leader());
+            return Stream.concat(current, each.replicas().stream())
+                    .filter(id -> each.isr().contains(id)
+                            && (outOfReach.contains(id) || !after.downBrokers().contains(id)))
+                    .findFirst();
         }
 
         private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {

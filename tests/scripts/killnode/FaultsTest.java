@@ -482,4 +482,19 @@ class FaultsTest {
         }
         for (int id : NodeSpec.IDS) assertTrue(TestCluster.runs(id));
     }
+
+    @Tag("nightly")
+    @Test
+    @Order(99)
+    void aDeadClusterStartsOneNodeAtATime() throws Exception {
+        TestCluster.healthy();
+        TestCluster.killNode("all", "--force").exits(0);
+
+        TestCluster.Run first = TestCluster.startNode("1").exits(0);
+        assertTrue(first.err().contains("There is no quorum yet"), first.toString());
+
+        TestCluster.startNode("2").exits(0);
+        TestCluster.startNode("3").exits(0);
+        TestCluster.awaitInSync();
+    }
 }

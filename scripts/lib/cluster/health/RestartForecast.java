@@ -211,6 +211,11 @@ public record RestartForecast(
     /** Explains why the restart is safe or unsafe. */
     String describe() {
         QuorumHealth quorum = health.quorum();
+        if (isDown
+                && health.nodesWithProblem(Set.of(Kind.SILENT_BROKER, Kind.FENCED_BROKER)::contains)
+                        .contains(node)) {
+            return "Yes: node " + node + " is already out of service, so restarting it won't interrupt anything.";
+        }
         if (isDown) {
             boolean isNeededForQuorum = quorum.isLost() && quorum.absentVoters().contains(node);
             String reason = isNeededForQuorum

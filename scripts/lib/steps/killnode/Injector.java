@@ -123,6 +123,19 @@ public final class Injector {
         }
     }
 
+    /** Returns true if the runtime shows that too few voters are running for a broker to finish starting. */
+    boolean lacksVoters() throws Exception {
+        boolean knowsAllNodes = runtime.kind() != RuntimeKind.EXTERNAL && !(runtime instanceof OtherContainers);
+        List<Target> voters =
+                knowsAllNodes ? runtime.nodes().stream().filter(Target::isVoter).toList() : List.of();
+        return !voters.isEmpty()
+                && voters.stream()
+                                        .filter(node -> node.state() == Target.State.DOWN)
+                                        .count()
+                                * 2
+                        >= voters.size();
+    }
+
     /** Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow. */
     void awaitRejoining(List<Target> nodes) throws Exception {
         boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;

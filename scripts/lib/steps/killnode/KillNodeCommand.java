@@ -39,7 +39,8 @@ import scripts.lib.core.util.ExitCodes.Exit;
                     + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
                     + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
             "",
-            "start-node restores nodes after any of these faults, and waits until they have rejoined the cluster."
+            "start-node restores nodes after any of these faults, and waits until they have rejoined the quorum, if"
+                    + " there is one. To wait for their replicas too, use 'watch-isr --until in-sync'."
         },
         customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
 public class KillNodeCommand implements Callable<Integer> {
@@ -179,8 +180,21 @@ public class KillNodeCommand implements Callable<Integer> {
             injector.restore(injector.affected(), report);
             injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
         }
-        injector.awaitRejoining(noWait ? List.of() : injector.affected());
+        awaitRejoining(injector, injector.affected());
         requireEffect(injection);
+    }
+
+    private void awaitRejoining(Injector injector, List<Target> nodes) throws Exception {
+        if (!noWait && injector.lacksVoters()) {
+            injector.awaitResponses(
+                    nodes.stream().filter(node -> !node.isBroker()).toList());
+            for (Target node : nodes) {
+                injector.runtime().requireAlive(node);
+            }
+            output.say("There is no quorum yet, and a broker needs one to finish starting. Start more voters.");
+        } else if (!noWait) {
+            injector.awaitRejoining(nodes);
+        }
     }
 
     private static void requireEffect(Injector.Injection injection) {
@@ -209,7 +223,7 @@ public class KillNodeCommand implements Callable<Integer> {
         } else {
             injector.restore(failed, report);
             try {
-                injector.awaitRejoining(noWait ? List.of() : nodes);
+                awaitRejoining(injector, nodes);
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }

@@ -84,7 +84,7 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
                     .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
                 ImpactModel before = modelOf(state, mismatches);
                 effects.addAll(topics.effects(before, before.without(failing)));
-                topics.unreachableLeaders(before.without(failing), findOutOfReach(state, peers))
+                topics.unreachableLeaders(before.without(failing), failing, findOutOfReach(state, peers, failing))
                         .ifPresent(effects::add);
             } else {
                 effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
@@ -100,10 +100,11 @@ public record Predictor(Clients clients, List<Target> known, Optional<ImpactMode
     }
 
     /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
-    private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers) {
-        return idsOf(node -> state.portOf(node.id()) == PortState.REJECTS
-                || peers.hasFailedToRespond(node.id())
-                || (node.isGoneIn(state) && isFetching(node, state)));
+    private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers, List<Integer> failing) {
+        return idsOf(node -> !failing.contains(node.id())
+                && (state.portOf(node.id()) == PortState.REJECTS
+                        || peers.hasFailedToRespond(node.id())
+                        || (node.isGoneIn(state) && isFetching(node, state))));
     }
 
     private static boolean isFetching(Target node, ClusterState state) {

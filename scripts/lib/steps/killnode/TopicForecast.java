@@ -3,6 +3,7 @@ package scripts.lib.steps.killnode;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -107,22 +109,31 @@ record TopicForecast(
         return effects;
     }
 
-    /** Kafka replaces a leader with the first in-sync replica, whether or not clients can reach that broker. */
-    Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> outOfReach) {
+    Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> failing, List<Integer> outOfReach) {
         List<TopicPartition> atRisk = partitions.stream()
-                .filter(each -> after.downBrokers().contains(each.leader()) && !outOfReach.contains(each.leader()))
-                .filter(each -> each.replicas().stream()
-                        .filter(id -> each.isr().contains(id)
-                                && (outOfReach.contains(id)
-                                        || !after.downBrokers().contains(id)))
-                        .limit(1)
-                        .anyMatch(next -> outOfReach.contains(next) || unlisted.contains(next)))
+                .filter(each -> !Collections.disjoint(each.isr(), failing))
+                .filter(each -> nextLeaderOf(each, after, outOfReach)
+                        .filter(next -> next != each.leader() && (outOfReach.contains(next) || unlisted.contains(next)))
+                        .isPresent())
                 .map(PartitionReplicas::partition)
                 .toList();
         String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
         String sentence = "This client can't reach the next leader of " + names + ".";
         return Optional.of(new Effect(Effect.Risk.HARM, sentence, "unreachable-leader", List.of(names)))
                 .filter(unused -> !atRisk.isEmpty());
+    }
+
+    /**
+     * Kafka keeps a leader, or replaces it with the first in-sync replica, whether or not clients can reach that
+     * broker.
+     * The metadata omits a leader that has no address for this client.
+     */
+    private Optional<Integer> nextLeaderOf(PartitionReplicas each, ImpactModel after, List<Integer> outOfReach) {
+        Stream<Integer> current = each.leader() < 0 ? unlisted.stream() : Stream.of(each.leader());
+        return Stream.concat(current, each.replicas().stream())
+                .filter(id -> each.isr().contains(id)
+                        && (outOfReach.contains(id) || !after.downBrokers().contains(id)))
+                .findFirst();
     }
 
     private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {

@@ -135,6 +135,14 @@ class RestartExplanationTest {
     }
 
     @Test
+    void aPausedBrokerNeedsARestartInsteadOfAStart() {
+        quorum = QuorumHealth.UNKNOWN;
+        addProblem(Kind.SILENT_BROKER, 2);
+
+        assertForecast(2, Cli.OK, "Yes: node 2 is already out of service, so restarting it won't interrupt anything.");
+    }
+
+    @Test
     void aLostQuorumNeedsItsDeadVotersButNotADeadBroker() {
         quorum = new QuorumHealth(QuorumHealth.NO_CONTROLLER_ID, List.of(11, 12), List.of(11), List.of(12), LOSS);
         addProblem(Kind.DEAD_BROKER, 2);

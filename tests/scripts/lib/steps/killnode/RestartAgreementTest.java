@@ -62,6 +62,10 @@ class RestartAgreementTest {
 
         assertTrue(forecast(1, true).err().contains("can't reach the next leader of t-0"));
         forecast(2, false);
+
+        brokers.onlyLeader = OptionalInt.of(3);
+        run(Health::run, "--restart 2").exits(Cli.REFUSED);
+        forecast(2, true);
     }
 
     @Test

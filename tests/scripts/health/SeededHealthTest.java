@@ -46,9 +46,10 @@ import support.WriteProbe;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class SeededHealthTest {
     /**
-     * These have a missing listener, no fault, a closed inter-broker port, a closed client port and a slow follower.
+     * These have no fault, former controller addresses, a closed client port, a slow follower, a dropped inter-broker
+     * listener, a closed inter-broker port, and a leader that lacks the client's listener.
      */
-    private static final String USUAL_SEEDS = "2,10,14,24,48";
+    private static final String USUAL_SEEDS = "10,11,15,18,19,22,41";
 
     /** A slow follower rejoins the ISR once in this time, and a user's loop would keep asking until then. */
     private static final Duration RETRY_TIME = RestartTrial.REPLICA_LAG_TIME.multipliedBy(2);

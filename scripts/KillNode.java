@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ed7554be
+// The formatter notices an edit by this checksum: ef080207
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -402,12 +402,10 @@ public class KillNode implements Callable<Integer> {
             List<Target> voters = knowsAllNodes
                     ? runtime.nodes().stream().filter(Target::isVoter).toList()
                     : List.of();
-            return !voters.isEmpty()
-                    && voters.stream()
-                                            .filter(node -> node.state() == Target.State.DOWN)
-                                            .count()
-                                    * 2
-                            >= voters.size();
+            long down = voters.stream()
+                    .filter(node -> node.state() == Target.State.DOWN)
+                    .count();
+            return !voters.isEmpty() && down * 2 >= voters.size();
         }
 
         /**
@@ -5066,9 +5064,7 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /**
-         * Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide.
-         */
+        /** Two listeners of one cluster can list different brokers too, so this also compares the quorums. */
         void requireOneQuorum(Clients clients, NodeClient client, NodeView view) throws InterruptedException {
             List<Node> brokers =
                     view.nodes().stream().filter(node -> !node.isFenced()).toList();

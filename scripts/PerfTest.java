@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f28ab362
+// The formatter notices an edit by this checksum: 40c91a28
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -3544,9 +3544,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /**
-         * Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide.
-         */
+        /** Two listeners of one cluster can list different brokers too, so this also compares the quorums. */
         void requireOneQuorum(Clients clients, NodeClient client, NodeView view) throws InterruptedException {
             List<Node> brokers =
                     view.nodes().stream().filter(node -> !node.isFenced()).toList();

@@ -44,7 +44,7 @@ public final class ClusterChoice {
         }
     }
 
-    /** Separate quorums have no broker in common. Neither may two listeners of one cluster, so the quorums decide. */
+    /** Two listeners of one cluster can list different brokers too, so this also compares the quorums. */
     void requireOneQuorum(Clients clients, NodeClient client, NodeView view) throws InterruptedException {
         List<Node> brokers =
                 view.nodes().stream().filter(node -> !node.isFenced()).toList();

@@ -128,12 +128,10 @@ public final class Injector {
         boolean knowsAllNodes = runtime.kind() != RuntimeKind.EXTERNAL && !(runtime instanceof OtherContainers);
         List<Target> voters =
                 knowsAllNodes ? runtime.nodes().stream().filter(Target::isVoter).toList() : List.of();
-        return !voters.isEmpty()
-                && voters.stream()
-                                        .filter(node -> node.state() == Target.State.DOWN)
-                                        .count()
-                                * 2
-                        >= voters.size();
+        long down = voters.stream()
+                .filter(node -> node.state() == Target.State.DOWN)
+                .count();
+        return !voters.isEmpty() && down * 2 >= voters.size();
     }
 
     /** Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow. */

@@ -147,7 +147,12 @@ class HeadlineTest {
         producer("p1", began, 5);
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
-            browser.js("window.fetch = () => new Promise(() => {})");
+            browser.js("window.fetch = () => new Promise(() => window.isBlocked = true)");
+
+            // The page loads one response at a time, so no earlier request can still bring data after this one.
+            TestCluster.await(
+                    "the blocked request",
+                    () -> browser.js("return window.isBlocked === true").equals(true));
             String isLate = "return Date.now() - knownUntil > arguments[0]";
             TestCluster.await("two seconds", () -> browser.js(isLate, 2_500).equals(true));
             String first = browser.text("h1");

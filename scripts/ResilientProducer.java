@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c3482577
+// The formatter notices an edit by this checksum: a784b94f
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
@@ -2673,6 +2673,11 @@ public class ResilientProducer implements Callable<Integer> {
                     || second < logs.get(0).highWatermark()
                     || second > logs.get(2).highWatermark();
         }
+
+        static boolean advertises(NodeView view, String address) {
+            return LabCluster.leadsTo(
+                    view.nodes().stream().map(Endpoint::address).collect(joining(",")), address);
+        }
     }
 
     /**
@@ -2960,6 +2965,9 @@ public class ResilientProducer implements Callable<Integer> {
         /** After the first response, the other bootstrap servers get at least this long, and more on a slow network. */
         private static final int COMPARISON_MS = 400;
 
+        /** An address that the cluster doesn't advertise gets longer, because it may lead to another cluster. */
+        private static final int UNKNOWN_ADDRESS_MS = 3_000;
+
         private static final int RETRY_INTERVAL_MS = 500;
 
         /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
@@ -3133,9 +3141,16 @@ public class ResilientProducer implements Callable<Integer> {
                     }
                 }
 
-                int comparisonMs = Math.max(COMPARISON_MS, fastest.get().handshakeMs / 2);
-                all.completeOnTimeout(null, bootstrap.isPresent() ? 0 : comparisonMs, TimeUnit.MILLISECONDS)
-                        .get();
+                Contact first = fastest.get();
+                if (bootstrap.isEmpty()) {
+                    for (int i = 0; i < nodes.size(); i++) {
+                        boolean isKnown = responders.containsKey(nodes.get(i))
+                                || ClusterChoice.advertises(first.view, Endpoint.address(nodes.get(i)));
+                        int waitMs = Math.max(isKnown ? COMPARISON_MS : UNKNOWN_ADDRESS_MS, first.handshakeMs / 2);
+                        attempts.get(i).completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS);
+                    }
+                    all.get();
+                }
             }
 
             /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */

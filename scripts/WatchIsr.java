@@ -2,7 +2,7 @@
 //JAVA 17+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 11c92a01
+// The formatter notices an edit by this checksum: 4b655350
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
 //DEPS org.bitbucket.b_c:jose4j:0.9.6
@@ -4171,8 +4171,12 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private boolean advertisesAll(NodeView view) {
-            String advertised = view.nodes().stream().map(Endpoint::address).collect(joining(","));
-            return views.keySet().stream().allMatch(address -> LabCluster.leadsTo(advertised, address));
+            return views.keySet().stream().allMatch(address -> advertises(view, address));
+        }
+
+        static boolean advertises(NodeView view, String address) {
+            return LabCluster.leadsTo(
+                    view.nodes().stream().map(Endpoint::address).collect(joining(",")), address);
         }
     }
 
@@ -4436,6 +4440,9 @@ public class WatchIsr implements Callable<Integer> {
         /** After the first response, the other bootstrap servers get at least this long, and more on a slow network. */
         private static final int COMPARISON_MS = 400;
 
+        /** An address that the cluster doesn't advertise gets longer, because it may lead to another cluster. */
+        private static final int UNKNOWN_ADDRESS_MS = 3_000;
+
         private static final int RETRY_INTERVAL_MS = 500;
 
         /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
@@ -4609,9 +4616,16 @@ public class WatchIsr implements Callable<Integer> {
                     }
                 }
 
-                int comparisonMs = Math.max(COMPARISON_MS, fastest.get().handshakeMs / 2);
-                all.completeOnTimeout(null, bootstrap.isPresent() ? 0 : comparisonMs, TimeUnit.MILLISECONDS)
-                        .get();
+                Contact first = fastest.get();
+                if (bootstrap.isEmpty()) {
+                    for (int i = 0; i < nodes.size(); i++) {
+                        boolean isKnown = responders.containsKey(nodes.get(i))
+                                || ClusterChoice.advertises(first.view, Endpoint.address(nodes.get(i)));
+                        int waitMs = Math.max(isKnown ? COMPARISON_MS : UNKNOWN_ADDRESS_MS, first.handshakeMs / 2);
+                        attempts.get(i).completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS);
+                    }
+                    all.get();
+                }
             }
 
             /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */

@@ -102,7 +102,10 @@ public final class ClusterChoice {
     }
 
     private boolean advertisesAll(NodeView view) {
-        String advertised = view.nodes().stream().map(Endpoint::address).collect(joining(","));
-        return views.keySet().stream().allMatch(address -> LabCluster.leadsTo(advertised, address));
+        return views.keySet().stream().allMatch(address -> advertises(view, address));
+    }
+
+    static boolean advertises(NodeView view, String address) {
+        return LabCluster.leadsTo(view.nodes().stream().map(Endpoint::address).collect(joining(",")), address);
     }
 }

@@ -28,6 +28,9 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
     /** After the first response, the other bootstrap servers get at least this long, and more on a slow network. */
     private static final int COMPARISON_MS = 400;
 
+    /** An address that the cluster doesn't advertise gets longer, because it may lead to another cluster. */
+    private static final int UNKNOWN_ADDRESS_MS = 3_000;
+
     private static final int RETRY_INTERVAL_MS = 500;
 
     /** A load balancer may have chosen a paused broker, so a single address gets further attempts too. */
@@ -197,9 +200,16 @@ public record Contact(Node node, NodeClient client, NodeView view, int handshake
                 }
             }
 
-            int comparisonMs = Math.max(COMPARISON_MS, fastest.get().handshakeMs / 2);
-            all.completeOnTimeout(null, bootstrap.isPresent() ? 0 : comparisonMs, TimeUnit.MILLISECONDS)
-                    .get();
+            Contact first = fastest.get();
+            if (bootstrap.isEmpty()) {
+                for (int i = 0; i < nodes.size(); i++) {
+                    boolean isKnown = responders.containsKey(nodes.get(i))
+                            || ClusterChoice.advertises(first.view, Endpoint.address(nodes.get(i)));
+                    int waitMs = Math.max(isKnown ? COMPARISON_MS : UNKNOWN_ADDRESS_MS, first.handshakeMs / 2);
+                    attempts.get(i).completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS);
+                }
+                all.get();
+            }
         }
 
         /** A late attempt isn't aborted, because a broker may log a broken handshake as a failed login. */

@@ -103,7 +103,7 @@ class OneClusterTest {
 
     @Test
     void aLateResponseFromAnotherClusterEndsTheObservation() throws Exception {
-        other.handshakeDelayMs = 3_000;
+        other.handshakeDelayMs = 6_000;
         Clients both = own.clients().with(Map.of("bootstrap.servers", otherFirst));
 
         assertThrows(ClusterChoice.Ambiguous.class, () -> {

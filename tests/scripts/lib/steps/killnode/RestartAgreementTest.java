@@ -119,15 +119,13 @@ class RestartAgreementTest {
         start(PlantedBrokers.Kind.KAFKA_4);
         try (var copy = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             copy.quorumHighWatermark = highWatermark;
+            copy.handshakeDelayMs = 800;
             if (haveSameVoters) {
                 brokers.voters.forEach(id -> copy.controllerPorts.put(id, brokers.controllerPort(id)));
             }
             String both = brokers.address() + "," + copy.address();
 
-            // On a busy machine, the second server may respond too late for the comparison.
-            TestCluster.await(
-                    "exit code " + exitCode,
-                    () -> TestCluster.run(FindController::run, "-b", both).code() == exitCode);
+            TestCluster.run(FindController::run, "-b", both).exits(exitCode);
         }
     }
 }

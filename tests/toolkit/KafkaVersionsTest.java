@@ -54,6 +54,9 @@ class KafkaVersionsTest {
             String victim = "node 2 (kafka02)" + (hasQuorum ? ", the active controller" : "");
             String impact = ask(brokers, KillNode::run, DRY).err();
             String partitions = "Of 3 partitions, 0 fall under min ISR and 0 go offline.";
+            if (kind == PlantedBrokers.Kind.PART_LISTENER) {
+                partitions += " This client can't reach the next leader of t-2.\nThis fault requires --force.";
+            }
             assertEquals("Would kill " + victim + ".\n" + voters + " " + partitions + "\nNothing was done.\n", impact);
 
             TestCluster.Run controller = ask(brokers, FindController::run);

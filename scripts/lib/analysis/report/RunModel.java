@@ -25,8 +25,8 @@ import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
- * What a page can show of a run, gathered event by event: counts, sums and maxima by time, states, the longest gaps. It
- * needs no more memory for ten million events than for a thousand. Times are microseconds since 1970.
+ * Gathers what a page can show of a run, event by event. It keeps every interval of a load test, but only sums and
+ * extremes of the acknowledgements. Times are microseconds since 1970.
  */
 final class RunModel {
     /** Scenarios can express fewer conditions than this, so the limit affects only damaged events. */

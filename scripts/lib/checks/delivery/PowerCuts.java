@@ -47,6 +47,7 @@ public final class PowerCuts {
             }
         }
         worst = Collections.max(List.of(worst, current()));
+        timeline.forgetPast();
     }
 
     private PowerLoss current() {

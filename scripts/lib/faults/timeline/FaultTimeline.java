@@ -97,6 +97,12 @@ public final class FaultTimeline {
         return statesByNode.computeIfAbsent(node, id -> new TreeMap<>());
     }
 
+    /** Keeps only each node's latest state, for a caller that asks only which faults are still active. */
+    public void forgetPast() {
+        Stream.of(nodeFaults, confirmed, powerCuts, restorations).forEach(Set::clear);
+        statesByNode.values().forEach(states -> states.headMap(states.lastKey()).clear());
+    }
+
     /** Estimates the number of faults without deriving them. */
     public int countFaults() {
         return nodeFaults.size() + links.countActions();

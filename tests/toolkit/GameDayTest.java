@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -30,8 +31,8 @@ import support.TestCluster;
 class GameDayTest {
     private static final String TOPIC = "game_day";
 
-    /** This allows for the replication of the first record after the stall, and for a busy machine. */
-    private static final double TOLERANCE_MS = 1_000;
+    /** This allows for a busy machine. */
+    private static final double TOLERANCE_MS = 500;
 
     @TempDir
     Path directory;
@@ -47,7 +48,7 @@ class GameDayTest {
         try {
             PipelineTest.bash("cd '" + directory + "'\n" + recipe().replace("test_topic", TOPIC))
                     .exits(Cli.OK);
-            assertResults(longestGapInLogMs());
+            assertResults(stallInLogMs(distinctAppendTimesMs()));
         } finally {
             TestCluster.deleteTopics(List.of(TOPIC));
         }
@@ -58,7 +59,7 @@ class GameDayTest {
         var outages = TestCluster.ofType(
                 TestCluster.run(Outages::run, events, "--json").events(), "outage");
 
-        assertTrue(gapMs > 3 * TOLERANCE_MS, "The kill didn't stall the partition.");
+        assertTrue(gapMs > 3_000, "The kill didn't stall the partition.");
         assertEquals(1, outages.size());
         assertEquals(
                 gapMs, new Event(outages.get(0)).object("gap").orElseThrow().number("ms"), TOLERANCE_MS);
@@ -79,7 +80,19 @@ class GameDayTest {
         return page.split("```bash\n")[1].split("```")[0];
     }
 
-    private static long longestGapInLogMs() throws Exception {
+    /**
+     * The stall ends with an acknowledgement, which waits for the follower's first fetch from the new leader. A broker
+     * reads a connection's next request only after it has responded, so the second append marks that moment.
+     */
+    private static long stallInLogMs(List<Long> times) {
+        int resumed = IntStream.range(1, times.size())
+                .boxed()
+                .max(Comparator.comparing(i -> times.get(i) - times.get(i - 1)))
+                .orElseThrow();
+        return times.get(resumed + 1) - times.get(resumed - 1);
+    }
+
+    private static List<Long> distinctAppendTimesMs() throws Exception {
         var partition = new TopicPartition(TOPIC, 0);
         Map<String, Object> config =
                 Map.of("bootstrap.servers", "localhost:" + TestCluster.ports().get(0), "auto.offset.reset", "earliest");
@@ -92,9 +105,6 @@ class GameDayTest {
                 return consumer.position(partition) >= end;
             });
         }
-        return IntStream.range(1, times.size())
-                .mapToLong(i -> times.get(i) - times.get(i - 1))
-                .max()
-                .orElseThrow();
+        return times.stream().distinct().toList();
     }
 }

@@ -25,8 +25,8 @@ import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
- * Gathers what a page can show of a run, event by event. It keeps every interval of a load test, but only sums and
- * extremes of the acknowledgements. Times are microseconds since 1970.
+ * Gathers what a page can show of a run, event by event. It keeps every interval of a load test, and limits most other
+ * data. Times are microseconds since 1970.
  */
 final class RunModel {
     /** Scenarios can express fewer conditions than this, so the limit affects only damaged events. */

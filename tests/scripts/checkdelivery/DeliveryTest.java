@@ -313,18 +313,25 @@ class DeliveryTest extends DeliveryFixture {
         for (Anomaly a : Anomaly.values()) assertEquals(0, verdict.get(a.field()), a.field() + ": " + run);
     }
 
-    /** Who does not read delays no acknowledgement; and the ledger and the events agree on each. */
+    /** The output is blocked until the ledger ends. The test checks that order, because a busy broker does stall. */
     @Test
     void anUnreadOutputIsNoOutage() throws Exception {
         Path written = Files.createTempDirectory(TestCluster.HOME, "unread").resolve("ledger.jsonl");
         Path events = written.resolveSibling("events.jsonl");
         String line = "--topic " + TOPIC + " --rate 200 --count 400 --ledger " + written + " --events " + events;
         StringWriter err = new StringWriter();
+        List<Object> acknowledgedWhileBlocked = new CopyOnWriteArrayList<>();
         StringWriter out = new StringWriter() {
             @Override
             public void write(String text, int start, int length) {
-                assertDoesNotThrow(() -> TestCluster.await(
-                        "the end of the ledger", () -> Files.readString(written).contains("\"end\":true")));
+                if (getBuffer().isEmpty()) {
+                    assertDoesNotThrow(() -> {
+                        TestCluster.await(
+                                "the end of the ledger",
+                                () -> Files.readString(written).contains("\"end\":true"));
+                        acknowledgedWhileBlocked.addAll(latencies(written, "\"offset\""));
+                    });
+                }
                 super.write(text, start, length);
             }
         };
@@ -334,8 +341,8 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals(0, code, "" + err);
         assertTrue(err.toString().contains("400 acknowledged, 0 failed, 0 indeterminate"), "" + err);
         assertEquals(400, out.toString().lines().count());
-        assertFalse(Files.readString(events).contains("\"type\":\"stall\""), "" + err);
-        assertEquals(latencies(written, "\"offset\""), latencies(events, "\"type\":\"ack\""));
+        assertEquals(400, acknowledgedWhileBlocked.size());
+        assertEquals(acknowledgedWhileBlocked, latencies(events, "\"type\":\"ack\""));
     }
 
     private static List<Object> latencies(Path file, String of) throws IOException {

@@ -1,5 +1,6 @@
 package support;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,7 +9,6 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.steps.watchisr.Recovery;
 import scripts.lib.steps.watchisr.Snapshot;
@@ -18,7 +18,11 @@ import scripts.lib.steps.watchisr.WatchedTopics;
 public final class PlantedIncident {
     private PlantedIncident() {}
 
-    /** @param others how many further topics lack one of their three replicas */
+    /**
+     * The snapshot lies in the future, so that it doesn't expire on a dashboard while a slow browser starts.
+     *
+     * @param others how many further topics lack one of their three replicas
+     */
     public static Snapshot withOthers(int others, String namePattern, Recovery... recoveries) {
         Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
         topics.put("vault", List.of(partition(0, 3)));
@@ -33,7 +37,7 @@ public final class PlantedIncident {
                 .toList();
         var ports = new TreeMap<>(Map.of(1, Snapshot.Port.ANSWERS, 2, Snapshot.Port.ANSWERS, 3, Snapshot.Port.REFUSES));
         return new Snapshot(
-                Cli.timestamp(),
+                PlantedEvents.UTC.format(Instant.now().plusSeconds(3_600)),
                 Snapshot.Quorum.ledBy(2, 5),
                 List.of(1, 2),
                 ports,

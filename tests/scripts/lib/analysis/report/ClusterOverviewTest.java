@@ -204,7 +204,8 @@ class ClusterOverviewTest {
             browser.open(page.address());
             browser.click(".topic button");
 
-            assertEquals(new Findings(seen).headlineText().orElseThrow(), browser.text(".verdict.fail > :first-child"));
+            String headline = new Findings(seen).headlineText().orElseThrow();
+            TestCluster.await(headline, () -> headline.equals(browser.text(".verdict.fail > :first-child")));
             assertTrue(browser.text("[data-now]")
                     .contains("Node 2 lacks an estimated 1.5 GiB in 7 partitions, shrinking by 20 MiB/s."));
             assertEquals("vault", browser.text(".topic button"));

@@ -41,6 +41,7 @@
 //FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
+//SOURCES ../lib/analysis/report/AckTimes.java
 //SOURCES ../lib/analysis/report/Caveats.java
 //SOURCES ../lib/analysis/report/CheckResults.java
 //SOURCES ../lib/analysis/report/Comparison.java

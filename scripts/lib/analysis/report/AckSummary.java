@@ -19,6 +19,7 @@ final class AckSummary {
 
     private final TimeBins perSecond = new TimeBins(1_000_000);
     private final TimeBins latencies = new TimeBins(50_000);
+    private final AckTimes times = new AckTimes();
     private final Histogram histogram = new Histogram(3);
     private List<Single> singles = new ArrayList<>();
     private long count;
@@ -31,6 +32,7 @@ final class AckSummary {
         count += records;
         lastTime = Math.max(lastTime, time);
         perSecond.count(time, records);
+        times.add(time);
         latencies.add(time, latencyUs);
         histogram.recordValue(Math.max(0, Math.min(latencyUs, LONGEST_US)));
         if (count > MOST_SINGLE) {
@@ -47,6 +49,10 @@ final class AckSummary {
     AckRate rate() {
         long[] records = perSecond.counts();
         return new AckRate(Event.instant(perSecond.fromUs()), perSecond.widthUs() / 1_000_000, records);
+    }
+
+    AckTimes times() {
+        return times;
     }
 
     Histogram histogram() {

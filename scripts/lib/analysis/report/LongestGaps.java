@@ -14,6 +14,10 @@ final class LongestGaps {
             return to - from;
         }
 
+        double[] forPage(LongToDoubleFunction seconds) {
+            return new double[] {seconds.applyAsDouble(from), seconds.applyAsDouble(to)};
+        }
+
         /** Returns the time from the begin of this one to the end of the later one. */
         Gap with(Gap next) {
             return new Gap(from, Math.max(to, next.to));
@@ -49,8 +53,6 @@ final class LongestGaps {
     }
 
     List<double[]> forPage(LongToDoubleFunction seconds) {
-        return inOrder()
-                .map(gap -> new double[] {seconds.applyAsDouble(gap.from()), seconds.applyAsDouble(gap.to())})
-                .toList();
+        return inOrder().map(gap -> gap.forPage(seconds)).toList();
     }
 }

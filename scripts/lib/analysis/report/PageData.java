@@ -206,7 +206,12 @@ public final class PageData {
 
     private void gapsAndPartitions() {
         page.put("gaps", run.gaps.forPage(run::seconds));
-        page.put("gapsStopAllAcks", run.producers.count() <= 1 && !run.hasLoadStalls);
+        List<double[]> silences = run.gaps
+                .inOrder()
+                .flatMap(gap -> run.acks.times().findSilence(gap).stream())
+                .map(silence -> silence.forPage(run::seconds))
+                .toList();
+        page.put("silences", silences);
         page.put("leastGap", run.leastGap());
         if (run.gaps.leftOut() > 0) {
             long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;

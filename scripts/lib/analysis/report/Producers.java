@@ -48,14 +48,6 @@ final class Producers {
         producer.lastAck = Math.max(producer.lastAck, event.time());
     }
 
-    /** With --producers, one command has several producers, but it reports their start and their stalls together. */
-    long count() {
-        long started = producers.values().stream()
-                .filter(producer -> producer.began != 0)
-                .count();
-        return started > 0 ? started : producers.size();
-    }
-
     /** Takes the begin or the end of a producer. */
     void changed(Event event) {
         boolean begins = event.text("state").equals("start");

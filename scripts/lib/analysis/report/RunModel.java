@@ -59,7 +59,6 @@ final class RunModel {
     final LinkTimelines links = new LinkTimelines();
     final FaultTimeline timeline = new FaultTimeline();
     long marksLeftOut;
-    boolean hasLoadStalls;
     final List<Step> steps = new ArrayList<>();
     /** The number of steps that the lab plans to run, or 0 if it is unknown. */
     int plannedSteps;
@@ -219,7 +218,6 @@ final class RunModel {
         long ended = began + Math.round(event.number("ms") * 1000);
         if (event.whole("partition", -1) < 0) {
             gaps.add(began, ended);
-            hasLoadStalls |= event.text("source", "").equals("perf");
             if (event.has("run")) {
                 windows.addStall(event.text("run"), began, ended);
             }

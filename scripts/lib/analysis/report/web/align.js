@@ -26,7 +26,7 @@ function addOpenGap(run) {
     return;
   }
   const acknowledged = run.partitions.filter(partition => partition.acks);
-  for (const gaps of [run.gaps, ...acknowledged.map(partition => partition.gaps)]) {
+  for (const gaps of [run.gaps, run.silences, ...acknowledged.map(partition => partition.gaps)]) {
     gaps.push([began, run.end]);
   }
   for (const outage of run.outages) {
@@ -66,7 +66,7 @@ function shift(run, by) {
   move(run.windows, 'from');
   run.waiting = run.waiting.map(([since, usual]) => [moved(since), usual]);
   run.isr.frozen = run.isr.frozen.map(t => t < 0 ? t : moved(t));
-  const gaps = [...run.gaps, ...run.partitions.flatMap(partition => partition.gaps)];
+  const gaps = [...run.gaps, ...run.silences, ...run.partitions.flatMap(partition => partition.gaps)];
   const stalls = run.owned.flatMap(partition => partition.stalls);
   for (const gap of [...gaps, ...stalls, ...run.rebalances]) {
     gap.splice(0, 2, ...gap.map(moved));

@@ -98,13 +98,13 @@ const storyPanel = {
  * @param {Run} run
  * @returns {uPlot.AlignedData}
  */
-function ratesAroundStalls({ rate: bins, gaps, gapsStopAllAcks }) {
+function ratesAroundStalls({ rate: bins, silences }) {
   const [times, rates] = dense(bins);
-  if (bins.width <= 1 || !gapsStopAllAcks) {
+  if (bins.width <= 1) {
     return [times, rates];
   }
 
-  const stalls = joinedSpans(gaps);
+  const stalls = joinedSpans(silences);
 
   /** @type {[t: number, rate: number][]} */
   const steps = [];
@@ -185,7 +185,7 @@ function waitCaption(run, wait) {
 
   const [from, to] = waitSpan(wait);
   let secondsWithoutAcks = 0;
-  for (const [gapFrom, gapTo] of run.gaps) {
+  for (const [gapFrom, gapTo] of joinedSpans(run.silences)) {
     secondsWithoutAcks += Math.max(0, Math.min(gapTo, to) - Math.max(gapFrom, from));
   }
 

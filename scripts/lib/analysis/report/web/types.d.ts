@@ -43,8 +43,6 @@ interface Run {
   waiting: [since: number, usual: number][];
   acks: number;
   lastAck: number | null;
-  /** This is false if the gaps come from several writers, because one may have continued while another stalled. */
-  gapsStopAllAcks: boolean;
   /** Live, when the page last heard of more acknowledgements, as Date.now() has it. */
   grewAt?: number;
   /** Whether the newest data has more than what was there before it, however long ago that was asked for. */
@@ -56,8 +54,10 @@ interface Run {
   delays: Bins;
   errorTimes: Bins;
   errors: { error: string, first: number, n: number }[];
-  /** Times without any acknowledgement. */
+  /** The times in which one of the writers had no acknowledgement. */
   gaps: Span[];
+  /** The parts of the gaps in which the other writers had none either. They can overlap. */
+  silences: Span[];
   /** Shorter ones, in seconds, are not reported. */
   leastGap: number;
   /** Whether the last gap has not ended. */

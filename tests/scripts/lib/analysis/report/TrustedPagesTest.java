@@ -368,4 +368,27 @@ class TrustedPagesTest {
 
         assertStallIsDrawn("rate", 4000.75, 4003.75, 2);
     }
+
+    /** Both producers stall after 4,000 seconds, but only the first one does after 5,000. */
+    @Test
+    void severalProducersShowAStallAsZeroOnlyIfAllHaveStopped() throws Exception {
+        PlantedRun run = new PlantedRun().producer(0, "start", "p").producer(0, "start", "q");
+        for (double at = 0.25; at < TWO_HOURS; at += 0.5) {
+            if (at < 4001 || at > 4003.5) {
+                run.ack(1, at - 0.01, at).with("producer", "q");
+                if (at < 5001 || at > 5003.5) {
+                    run.ack(0, at - 0.01, at).with("producer", "p");
+                }
+            }
+        }
+        run.stall(-1, 4000.75, 4003.75).stall(-1, 4000.75, 4003.75).stall(-1, 5000.75, 5003.75);
+        openReport(save(run.producer(TWO_HOURS, "end", "p").producer(TWO_HOURS, "end", "q"), "run"));
+
+        assertStallIsDrawn("rate", 4000.75, 4003.75, 4);
+
+        browser.js("zoom(4990, 5010)");
+        for (double at = 5000.9; at < 5003.7; at += 0.2) {
+            assertTrue(drawnRate("rate", at) > 1, "at " + at);
+        }
+    }
 }

@@ -33,9 +33,6 @@ import support.TestCluster;
 @Tag("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
-    /** After a release, update this commit, and clear the intended differences. */
-    private static final String LATEST_RELEASE = "b3b9fad7";
-
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
 
     /** A busy cluster may elect a new leader between two runs, so a difference counts only if it recurs. */
@@ -59,10 +56,11 @@ class CompatibilityTest {
 
     @BeforeAll
     void buildReleases() throws Exception {
-        Optional<String> commit = ReleaseBuild.resolve(LATEST_RELEASE);
-        assumeTrue(commit.isPresent(), "This checkout has no git history with the release " + LATEST_RELEASE + ".");
+        Optional<ReleaseBuild> latest = ReleaseBuild.findLatest();
+        assumeTrue(
+                latest.isPresent(), "This checkout has no git history with the release " + ReleaseBuild.LATEST + ".");
 
-        baseline = Release.of(new ReleaseBuild(commit.orElseThrow()).classPath());
+        baseline = Release.of(latest.orElseThrow().classPath());
         Path outputDirectory = Files.createTempDirectory(TestCluster.HOME, "outputs");
         comparison = new Comparison(baseline, Release.ofWorkingTree(), outputDirectory);
         intended = new IntendedDifferences(Files.readString(Repository.ROOT.resolve(INTENDED_DIFFERENCES)));

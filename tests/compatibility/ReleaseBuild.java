@@ -19,8 +19,11 @@ import support.Repository;
 import support.TestCluster;
 import support.TestCluster.Run;
 
-/** Builds a commit from the git history, and keeps the result in the user's cache. */
-final class ReleaseBuild {
+/** Builds the latest release from the git history, and keeps the result in the user's cache. */
+public final class ReleaseBuild {
+    /** After a release, update this commit, and clear the intended differences. */
+    static final String LATEST = "b3b9fad7";
+
     private static final int TIMEOUT_MINUTES = 5;
 
     private static final String ALL_COMMANDS = "scripts/all/AllCommands.java";
@@ -29,8 +32,8 @@ final class ReleaseBuild {
     private final Path jar;
     private final Path libraryList;
 
-    /** @param commit a full commit ID, as {@link #resolve} returns it */
-    ReleaseBuild(String commit) {
+    /** @param commit a full commit ID */
+    private ReleaseBuild(String commit) {
         this.commit = commit;
 
         // An older JDK can't load the classes that a newer one compiled.
@@ -40,22 +43,34 @@ final class ReleaseBuild {
         libraryList = cache.resolve(name + ".libraries");
     }
 
-    /** Returns the full ID of a commit, or nothing if git or the commit is missing. */
-    static Optional<String> resolve(String revision) throws InterruptedException {
+    /** Returns nothing if git or the release's commit is missing. */
+    static Optional<ReleaseBuild> findLatest() throws InterruptedException {
         try {
-            Run git = run(Repository.ROOT, "git", "rev-parse", "--verify", "--quiet", revision + "^{commit}");
-            return git.code() == 0 ? Optional.of(git.out().strip()) : Optional.empty();
+            Run git = run(Repository.ROOT, "git", "rev-parse", "--verify", "--quiet", LATEST + "^{commit}");
+            return git.code() == 0 ? Optional.of(new ReleaseBuild(git.out().strip())) : Optional.empty();
         } catch (IOException noGit) {
             return Optional.empty();
         }
     }
 
+    /** The release may need other versions of a library than the working tree, and its lane can't download them. */
+    public static void downloadLibraries() throws IOException, InterruptedException {
+        Optional<ReleaseBuild> latest = findLatest();
+        if (latest.isPresent() && !latest.get().isCached()) {
+            resolveClassPath(latest.get().export());
+        }
+    }
+
     /** Returns the commit's jar followed by its libraries. Builds the jar unless it is in the cache. */
     List<Path> classPath() throws IOException, InterruptedException {
-        if (!Files.exists(libraryList) || !cachedClassPath().stream().allMatch(Files::exists)) {
+        if (!isCached()) {
             store(build(export()));
         }
         return cachedClassPath();
+    }
+
+    private boolean isCached() throws IOException {
+        return Files.exists(libraryList) && cachedClassPath().stream().allMatch(Files::exists);
     }
 
     private List<Path> cachedClassPath() throws IOException {
@@ -71,20 +86,30 @@ final class ReleaseBuild {
         return directory;
     }
 
-    /** Uses a temporary cache for JBang, because other tests run JBang at the same time. */
     private static List<String> build(Path sources) throws IOException, InterruptedException {
-        String cache = "JBANG_CACHE_DIR=" + sources.resolve("jbang-cache");
-        String jbang = Repository.ROOT.resolve("jbang").toString();
         Stream<String> options = Stream.concat(
                 Stream.of("-proc:none"), Jvm.LIGHTWEIGHT_OPTIONS.stream().map(option -> "-J" + option));
-        List<String> build = new ArrayList<>(List.of("env", cache, jbang, "build"));
+        List<String> build = new ArrayList<>(List.of("build"));
         options.forEach(option -> build.add("--compile-option=" + option));
         build.add(ALL_COMMANDS);
-        run(sources, build.toArray(String[]::new)).exits(0);
+        runJBang(sources, build);
 
-        Run info = run(sources, "env", cache, jbang, "info", "classpath", ALL_COMMANDS)
-                .exits(0);
+        return resolveClassPath(sources);
+    }
+
+    /** This downloads the missing libraries, but doesn't compile anything. */
+    private static List<String> resolveClassPath(Path sources) throws IOException, InterruptedException {
+        Run info = runJBang(sources, List.of("info", "classpath", ALL_COMMANDS));
         return List.of(info.out().strip().split(File.pathSeparator));
+    }
+
+    /** Uses a temporary cache for JBang, because other tests run JBang at the same time. */
+    private static Run runJBang(Path sources, List<String> arguments) throws IOException, InterruptedException {
+        String cache = "JBANG_CACHE_DIR=" + sources.resolve("jbang-cache");
+        List<String> command = new ArrayList<>(
+                List.of("env", cache, Repository.ROOT.resolve("jbang").toString()));
+        command.addAll(arguments);
+        return run(sources, command.toArray(String[]::new)).exits(0);
     }
 
     /** Replaces each file atomically, and the list last, so that a concurrent test run never sees a partial entry. */

@@ -1,5 +1,6 @@
 package support;
 
+import compatibility.ReleaseBuild;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,9 @@ public final class TestDownloads {
         }
         if (testIds.stream().anyMatch(id -> id.contains("doesWhatItExistsFor"))) {
             fetchLibrariesOfCommands(problems);
+        }
+        if (includesClass(testIds, "CompatibilityTest")) {
+            fetchLibrariesOfRelease(problems);
         }
         fetchExamples(testIds, problems);
         if (!isSoak) {
@@ -112,6 +116,14 @@ public final class TestDownloads {
             throw e;
         } catch (Exception | AssertionError e) {
             problems.accept("JBang couldn't download the commands' libraries: " + e.getMessage());
+        }
+    }
+
+    private static void fetchLibrariesOfRelease(Consumer<String> problems) throws InterruptedException {
+        try {
+            ReleaseBuild.downloadLibraries();
+        } catch (IOException | AssertionError e) {
+            problems.accept("JBang couldn't download the latest release's libraries: " + e.getMessage());
         }
     }
 

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:kafka-tools:4.4.0
 //DESCRIPTION Prints the class path of Apache Kafka's own command line tools
 

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //SOURCES ../scripts/sources/LoadTest.sources.java
 //DESCRIPTION What it costs perf to record a record's latencies: nanoseconds and bytes, by difference
 

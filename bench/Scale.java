@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //SOURCES ../tests/AllTests.java
 //DESCRIPTION Measures the checks, the analyses, the HTML report and the dashboard on large inputs
 

@@ -1,8 +1,8 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS com.palantir.javaformat:palantir-java-format:2.103.0
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
 // ScriptImports looks up which classes Kafka's packages contain.
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //SOURCES *.java ../scripts/lib/core/cli/Jvm.java

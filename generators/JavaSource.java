@@ -74,7 +74,7 @@ record JavaSource(Path file, String text, CompilationUnitTree unit, SourcePositi
     /** Returns the type's comment, annotations and signature, including the brace that opens its body. */
     String declaration() {
         List<? extends Tree> imports = unit.getImports();
-        int start = end(imports.isEmpty() ? unit.getPackage() : imports.get(imports.size() - 1));
+        int start = end(imports.isEmpty() ? unit.getPackage() : imports.getLast());
         return text.substring(start, bodyStart()).stripLeading();
     }
 

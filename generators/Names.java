@@ -48,8 +48,8 @@ final class Names extends TreeScanner<Void, Void> {
 
             // The public syntax tree shows a variable number of parameters as an array.
             List<? extends VariableTree> parameters = method.getParameters();
-            boolean mayVary = !parameters.isEmpty()
-                    && parameters.get(parameters.size() - 1).getType().getKind() == Tree.Kind.ARRAY_TYPE;
+            boolean mayVary =
+                    !parameters.isEmpty() && parameters.getLast().getType().getKind() == Tree.Kind.ARRAY_TYPE;
             return arguments == ANY_ARGUMENTS
                     || (mayVary ? arguments >= parameters.size() - 1 : arguments == parameters.size());
         }

@@ -122,7 +122,7 @@ record StandaloneScript(String name, Path directory) {
             }
         }
 
-        StringBuilder header = new StringBuilder("///usr/bin/env jbang \"$0\" \"$@\" ; exit $?\n//JAVA 17+\n");
+        StringBuilder header = new StringBuilder("///usr/bin/env jbang \"$0\" \"$@\" ; exit $?\n//JAVA 25+\n");
         header.append("// This file is yours to copy and change. It runs alone in any directory.\n");
         header.append("// A contribution belongs in " + directory + ", from which './jbang format' assembles it.\n");
         header.append(Seal.PLACEHOLDER);

@@ -1,9 +1,10 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //SOURCES sources/CheckDelivery.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED

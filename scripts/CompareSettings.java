@@ -1,8 +1,9 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS info.picocli:picocli:4.7.7
-//DEPS org.apache.commons:commons-statistics-distribution:1.1
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS org.apache.commons:commons-statistics-distribution:1.3
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //SOURCES sources/CompareSettings.sources.java
 //DESCRIPTION Compares producer settings in interleaved runs, with confidence intervals
 

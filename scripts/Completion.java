@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS info.picocli:picocli:4.7.7
 //SOURCES sources/Completion.sources.java
 //REQUIRES *.java

@@ -1,7 +1,8 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS info.picocli:picocli:4.7.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //SOURCES sources/ConsumerPerf.sources.java
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED

@@ -1,12 +1,15 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //SOURCES sources/CrashTest.sources.java
 // The compression codecs load native code, and newer JVMs print a warning unless that is enabled.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
+// Coursier, which downloads libraries, calls sun.misc.Unsafe, about which the JVM would warn.
+//RUNTIME_OPTIONS --sun-misc-unsafe-memory-access=allow
 //DESCRIPTION Crashes your application, and checks whether it loses or repeats records
 
 package scripts;

@@ -1,14 +1,16 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 134da6c5
+// The formatter notices an edit by this checksum: 8d086f9d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
-//DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
-//DEPS org.bitbucket.b_c:jose4j:0.9.6
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
+//DEPS org.bitbucket.b_c:jose4j:0.9.7
+// This replaces Kafka's older API, which wouldn't find the logger.
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
 // These options keep the JVM's own warnings out of the result on stdout.
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //DESCRIPTION Creates a topic and waits until every partition has a leader and a full ISR
@@ -2762,16 +2764,12 @@ public class CreateTopic implements Callable<Integer> {
     public static final class Numbers {
         /** Makes all numeric options of the command line accept these notations. */
         public static void registerConverters(CommandLine commandLine) {
-            // These are loops because Java 17 crashes if it archives two equal method references for picocli.
-            for (var type : List.of(long.class, Long.class)) {
-                commandLine.registerConverter(type, Numbers::parseLong);
-            }
-            for (var type : List.of(int.class, Integer.class)) {
-                commandLine.registerConverter(type, Numbers::parseInt);
-            }
-            for (var type : List.of(double.class, Double.class)) {
-                commandLine.registerConverter(type, Numbers::parseDouble);
-            }
+            commandLine.registerConverter(long.class, Numbers::parseLong);
+            commandLine.registerConverter(Long.class, Numbers::parseLong);
+            commandLine.registerConverter(int.class, Numbers::parseInt);
+            commandLine.registerConverter(Integer.class, Numbers::parseInt);
+            commandLine.registerConverter(double.class, Numbers::parseDouble);
+            commandLine.registerConverter(Double.class, Numbers::parseDouble);
         }
 
         public static long parseLong(String text) {

@@ -1,8 +1,9 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //SOURCES sources/FailoverMatrix.sources.java
 //DESCRIPTION Measures downtime and data loss for combinations of acks, min ISR and fault
 

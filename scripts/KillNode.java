@@ -1,20 +1,22 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 39bfd2f0
+// The formatter notices an edit by this checksum: c9de7965
 //DEPS org.apache.kafka:kafka-clients:4.4.0
-//DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
-//DEPS org.bitbucket.b_c:jose4j:0.9.6
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
+//DEPS org.bitbucket.b_c:jose4j:0.9.7
+// This replaces Kafka's older API, which wouldn't find the logger.
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
 //DEPS com.github.docker-java:docker-java-core:3.7.1
 //DEPS com.github.docker-java:docker-java-transport-zerodep:3.7.1
 // The version of Bouncy Castle that docker-java asks for has a security advisory.
 //DEPS org.bouncycastle:bcpkix-jdk18on:1.87
 // Without the annotations that docker-java was compiled with, javac prints warnings.
-//DEPS org.immutables:value-annotations:2.10.1
+//DEPS org.immutables:value-annotations:2.12.3
 // These options keep the JVM's own warnings out of the result on stdout.
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //DESCRIPTION Kills, stops, pauses or disconnects a node

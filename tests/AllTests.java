@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
-//DEPS org.junit.jupiter:junit-jupiter:5.13.4
-//DEPS org.junit.platform:junit-platform-launcher:1.13.4
+//JAVA 25+
+//DEPS org.junit.jupiter:junit-jupiter:6.1.3
+//DEPS org.junit.platform:junit-platform-launcher:6.1.3
 //SOURCES scripts/**.java support/*.java toolkit/*.java compatibility/*.java
 //SOURCES ../scripts/all/AllCommands.java
 //FILES hang-messages.properties=resources/hang-messages.properties

@@ -1,6 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
-//DEPS com.google.errorprone:error_prone_core:2.36.0
+//JAVA 25+
+//DEPS com.google.errorprone:error_prone_core:2.54.0
 // Error Prone runs inside javac, whose packages aren't exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
@@ -51,8 +51,9 @@ import javax.tools.ToolProvider;
  * <pre>jbang tests/Compile.java CLASS_PATH FILE</pre>
  */
 class Compile {
-    /** All of javac's lints, except two that don't apply to this code. */
+    /** All of javac's lints, except three that don't suit this code. */
     private static final String LINTS = "-Xlint:all"
+            + ",-dangling-doc-comments" // The older files get no new lint rule.
             + ",-serial" // Our exceptions are never serialized.
             + ",-try"; // Some resources exist only to be closed, and close() may be interrupted.
 
@@ -73,13 +74,14 @@ class Compile {
         WaitNotInLoop\
         """;
 
-    /** These errors of Error Prone concern annotations and libraries that this code doesn't use. */
+    /** These errors of Error Prone concern style, or annotations and libraries that this code doesn't use. */
     private static final String DISABLED_CHECKS = """
         BanJNDI CheckNotNullMultipleTimes CheckReturnValue CompileTimeConstant DoNotMock ForOverride
         FormatStringAnnotation GuardedBy Immutable IncompatibleArgumentType InlineMeValidator JUnit3TestNotRun
         JUnit4TestsNotRunWithinEnclosed JodaToSelf LenientFormatStringValidation MissingTestCall MockitoUsage
         MustBeClosedChecker NonFinalCompileTimeConstant PrivateSecurityContractProtoAccess ProtoTruthMixedDescriptors
-        RectIntersectReturnValueIgnored RestrictedApi SelfAssertion ShouldHaveEvenArgs UnnecessaryCheckNotNull\
+        RectIntersectReturnValueIgnored RestrictedApi SelfAssertion ShouldHaveEvenArgs TypeParameterQualifier
+        UnnecessaryCheckNotNull\
         """;
 
     /** Error Prone checks the sources from which these scripts are assembled. */
@@ -96,7 +98,7 @@ class Compile {
         String checks = ENABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:WARN")
                 + DISABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:OFF");
         List<String> options = List.of(
-                "--release=17",
+                "--release=25",
                 "--class-path=" + args[0],
                 "--processor-path=" + System.getProperty("java.class.path"),
                 "-proc:none",

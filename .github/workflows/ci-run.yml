@@ -24,12 +24,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          # The last version is the default.
-          java-version: |
-            25
-            17
-      - name: Put the newer JDK where the tests look for it
-        run: sudo mkdir -p /usr/lib/jvm && sudo ln -sfnT "${JAVA_HOME_25_X64:-$JAVA_HOME_25_ARM64}" /usr/lib/jvm/jdk-25
+          java-version: 25
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
       - name: Run the tests as root, in a clone that root owns
         run: |

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: mvn --batch-mode package
       - name: Check that the tag names the JAR's version
         run: test "$(java -jar target/release/kraft-lab.jar --version)" = "kraft-lab ${GITHUB_REF_NAME#v}"

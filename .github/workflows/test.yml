@@ -10,14 +10,11 @@ permissions:
 
 jobs:
   readme:
-    name: The README's test command on ${{ matrix.os }} with JDK ${{ matrix.java }}
+    name: The README's test command on ${{ matrix.os }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {os: ubuntu-latest, java: 17}
-          - {os: ubuntu-latest, java: 25}
-          - {os: macos-latest, java: 25}
+        os: [ubuntu-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -27,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
       - run: ./jbang test
 
   rest:
@@ -66,7 +63,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Start the nodes and both web UIs
         run: docker compose -f compose/compose.yaml --profile ui up -d --wait
       - run: ./jbang lab --runtime docker --timeouts fast --records 100000 --out runs/compose

@@ -27,7 +27,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: tests/mutate -Dthreads=2 -DmutationThreshold=90
       - uses: actions/upload-artifact@v6
         if: always()

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:kafka-clients:${kafka:4.4.0}
 //DEPS org.slf4j:slf4j-nop:1.7.36
 

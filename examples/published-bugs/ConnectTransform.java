@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:connect-runtime:${version:3.8.1}
 //DEPS org.apache.kafka:connect-file:${version:3.8.1}
 //DEPS org.apache.kafka:connect-api:${version:3.8.1}

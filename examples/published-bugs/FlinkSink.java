@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.flink:flink-connector-kafka:${version:3.2.0-1.19}
 //DEPS org.apache.flink:flink-connector-base:${flink:1.19.3}
 //DEPS org.apache.flink:flink-clients:${flink:1.19.3}

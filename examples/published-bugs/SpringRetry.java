@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.springframework.kafka:spring-kafka:${version:4.1.0}
 //DEPS org.slf4j:slf4j-simple:2.0.17
 //SOURCES SpringClients.java

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.camel:camel-main:4.22.3
 //DEPS org.apache.camel:camel-kafka:4.22.3
 //DEPS org.slf4j:slf4j-simple:2.0.17

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.springframework.boot:spring-boot-dependencies:4.0.10@pom
 //DEPS org.springframework.cloud:spring-cloud-stream-binder-kafka:5.0.5
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlogging.level.root=warn

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.flink:flink-connector-kafka:5.0.0-2.2
 //DEPS org.apache.flink:flink-connector-base:2.2.1
 //DEPS org.apache.flink:flink-clients:2.2.1

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS io.micronaut:micronaut-core-bom:4.10.15@pom
 //DEPS io.micronaut.kafka:micronaut-kafka:5.9.0
 //DEPS io.micronaut:micronaut-inject-java:4.10.15

@@ -1,5 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+// Spark 3.5 doesn't run on a later JDK.
+//JAVA 17
 //DEPS org.apache.spark:spark-sql_2.12:3.5.10
 //DEPS org.apache.spark:spark-sql-kafka-0-10_2.12:3.5.10
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC

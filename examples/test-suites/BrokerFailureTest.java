@@ -1,10 +1,11 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
-//DEPS org.junit.jupiter:junit-jupiter:5.13.4
-//DEPS org.junit.platform:junit-platform-console:1.13.4
+//JAVA 25+
+//DEPS org.junit.jupiter:junit-jupiter:6.1.3
+//DEPS org.junit.platform:junit-platform-console:6.1.3
 //DEPS org.apache.kafka:kafka-clients:4.4.0
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//DEPS org.slf4j:slf4j-nop:1.7.36
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-nop:2.0.20
 //SOURCES KafkaCluster.java
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

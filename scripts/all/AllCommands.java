@@ -1,4 +1,4 @@
-//JAVA 17+
+//JAVA 25+
 //SOURCES ../*.java Alias.java ReleaseCatalog.java
 
 package scripts.all;

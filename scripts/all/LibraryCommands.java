@@ -1,4 +1,4 @@
-//JAVA 17+
+//JAVA 25+
 // Completion describes every command, so it includes all entry scripts that use the library.
 //SOURCES ../Completion.java
 //MAIN scripts.Completion

@@ -13,8 +13,11 @@ import java.util.Map;
  * instead of several hundred sources. {@code mvn package} runs this class with the path of the JAR.
  */
 public final class ReleaseCatalog {
-    /** Kafka's compression libraries load native code, about which Java 24 and later would warn. */
+    /** Kafka's compression libraries load native code, about which the JVM would warn. */
     private static final String NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
+
+    /** Coursier calls sun.misc.Unsafe, about which the JVM would warn too. */
+    private static final String UNSAFE_ACCESS = "--sun-misc-unsafe-memory-access=allow";
 
     private ReleaseCatalog() {}
 
@@ -36,12 +39,12 @@ public final class ReleaseCatalog {
     /** JBang resolves the JAR's name against the catalog's URL, so the catalog works wherever both files are served. */
     private static Map<String, Object> fields(Alias alias, String jarName) {
         List<String> jvmOptions = new ArrayList<>(alias.jvmOptions());
-        jvmOptions.add(NATIVE_ACCESS);
+        jvmOptions.addAll(List.of(NATIVE_ACCESS, UNSAFE_ACCESS));
 
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("script-ref", jarName);
         fields.put("description", alias.description());
-        fields.put("java", "17+");
+        fields.put("java", "25+");
         fields.put("main", alias.mainClass());
         fields.put("arguments", alias.arguments());
         fields.put("runtime-options", jvmOptions);

@@ -1,4 +1,4 @@
-//JAVA 17+
+//JAVA 25+
 //SOURCES ../CreateTopic.java ../PerfTest.java ../FindController.java
 //SOURCES ../KillNode.java ../WatchIsr.java ../ResilientProducer.java
 //MAIN scripts.FindController

@@ -26,7 +26,7 @@ download_with_maven() {
   local jar=jbang-cli-$kl_version-all.jar output=''
 
   log "Downloading JBang $kl_version with Maven. This is needed only once."
-  output=$(mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy -DoutputDirectory="$PWD" \
+  output=$(mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory="$PWD" \
     ${JBANG_REPO:+-Dmaven.repo.local="$JBANG_REPO"} \
     -Dartifact="dev.jbang:jbang-cli:$kl_version:jar:all" 2>&1 < /dev/null)
   [[ -f $jar ]] || die_of_maven_error "$output"

@@ -44,19 +44,19 @@ find_java() {
   fi
 }
 
-has_java_17() {
+has_supported_java() {
   local description='' major_version='(JAVA_VERSION=|version )"([0-9]+)'
   if [[ -r $kl_java_release ]]; then
     IFS= read -r -d '' description < "$kl_java_release"
   else
     description=$("$kl_java" -version 2>&1 < /dev/null)
   fi
-  [[ $description =~ $major_version ]] && ((BASH_REMATCH[2] >= 17))
+  [[ $description =~ $major_version ]] && ((BASH_REMATCH[2] >= 25))
 }
 
-require_java_17() {
-  has_java_17 ||
-    die "Java 17 or newer is required (found: ${kl_java:-none}). Install a JDK, and add it to PATH or set JAVA_HOME."
+require_supported_java() {
+  has_supported_java ||
+    die "Java 25 or newer is required (found: ${kl_java:-none}). Install a JDK, and add it to PATH or set JAVA_HOME."
 }
 
 has_compiler() {

@@ -51,7 +51,7 @@ find_jbang_outside_path() {
 # binary or a shim. It is also left to JBang to download a JDK if the machine has no suitable one.
 can_cache_for_installed_jbang() {
   local start_script='' jar=''
-  is_cacheable "$@" && [[ -r $kl_java_release ]] && has_java_17 && has_compiler || return 1
+  is_cacheable "$@" && [[ -r $kl_java_release ]] && has_supported_java && has_compiler || return 1
 
   start_script=$(resolve_links "$kl_installed")
   for jar in "${start_script%/*}/jbang.jar" "${start_script%/*}/.jbang/jbang.jar"; do

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Finds the installed JDKs that kraft-lab supports. */
 public final class Jdks {
-    private static final int OLDEST_VERSION = 17;
+    private static final int OLDEST_VERSION = 25;
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
     private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"(\\d+)");
 

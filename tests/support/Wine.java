@@ -56,12 +56,16 @@ public final class Wine implements AutoCloseable {
 
     private static final int KAFKA_JAR_DEPTH_IN_REPOSITORY = 6;
 
+    /** This is the newest JDK for Windows that the tests can get from conda-forge. */
+    private static final int JDK_VERSION = 24;
+
     private static final Path JDK = Path.of(
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
-            "kraft-lab-tests/windows-jdk-21/Library/lib/jvm");
+            "kraft-lab-tests/windows-jdk-" + JDK_VERSION + "/Library/lib/jvm");
 
     private final Path prefix;
     private final Path workDirectory;
+    private final String classPath;
 
     /** Aborts the test if Wine or the Windows JDK is missing. */
     public Wine() throws Exception {
@@ -74,6 +78,7 @@ public final class Wine implements AutoCloseable {
 
         prefix = Files.createTempDirectory("kraft-lab-wine");
         workDirectory = Files.createDirectories(prefix.resolve("drive_c/my lab"));
+        classPath = classPath(prefix.resolve("tests.jar"));
         Files.writeString(prefix.resolve("drive_c/wine.security"), SECURITY_PROPERTIES);
         awaitOutput(0, start(List.of("wineserver", "-p" + SERVER_PERSISTENCE_SECONDS)));
         awaitOutput(0, start(List.of("wine", "wineboot", "--init")));
@@ -110,7 +115,7 @@ public final class Wine implements AutoCloseable {
         String catalog = WORK_DIRECTORY + "\\jbang-catalog.json";
         awaitOutput(0, startJava(jbang, "catalog", "add", "--global", "--name", "kraft-lab", catalog));
 
-        String[] run = TestCluster.with(new String[] {alias + "@kraft-lab"}, args);
+        String[] run = TestCluster.with(new String[] {"run", "--java=" + JDK_VERSION, alias + "@kraft-lab"}, args);
         String command = awaitOutput(JBANG_EXECUTE_EXIT_CODE, startJava(jbang, run))
                 .lines()
                 .filter(line -> line.contains("java.exe "))
@@ -171,7 +176,7 @@ public final class Wine implements AutoCloseable {
                 "JAVA_TOOL_OPTIONS",
                 SELECTOR_OPTION + " " + NO_INTERFACE_LIST_OPTIONS,
                 "CLASSPATH",
-                classPath(),
+                classPath,
                 "JBANG_REPO",
                 windowsPath(mavenRepository()),
                 "JBANG_RUNTIME_SHELL",
@@ -194,9 +199,15 @@ public final class Wine implements AutoCloseable {
         return output;
     }
 
-    private static String classPath() {
+    /** Returns the tests' class path, in which a copy that the Windows JDK can load replaces the tests' own jar. */
+    private static String classPath(Path copy) throws Exception {
+        Path ownJar = Path.of(
+                Wine.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        ClassVersions.copyFor(JDK_VERSION, ownJar, copy);
+
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> windowsPath(Path.of(entry)))
+                .map(Path::of)
+                .map(entry -> windowsPath(entry.equals(ownJar) ? copy : entry))
                 .collect(Collectors.joining(";"));
     }
 

@@ -1,7 +1,6 @@
 package toolkit;
 
 import static org.junit.jupiter.api.Assertions.*;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
@@ -19,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Jvm;
+import support.Jdks;
 import support.Repository;
 import support.TestOrder;
 
@@ -86,7 +87,7 @@ class JvmOptionsTest {
         List<String> options = options("perf").stream().map(Object::toString).toList();
         String printFlags = "-XX:ActiveProcessorCount=1 -XX:+PrintFlagsFinal";
 
-        for (Path jvm : jvmsByVersion().values()) {
+        for (Path jvm : Jdks.byVersion().values()) {
             String ours = printVersion(jvm, options, printFlags).err();
             String defaults = printVersion(jvm, List.of(), printFlags).out();
 
@@ -129,7 +130,7 @@ class JvmOptionsTest {
             List<?> options = options(alias.toString());
             if (options != null) all.add(options.stream().map(Object::toString).toList());
         }
-        for (Path jvm : jvmsByVersion().values()) {
+        for (Path jvm : Jdks.byVersion().values()) {
             // Some builds of the JDK have no Shenandoah.
             if (printVersion(jvm, List.of(), usersOption).code() != 0) {
                 continue;
@@ -151,7 +152,7 @@ class JvmOptionsTest {
             sets.add(options(alias.name()).stream().map(Object::toString).toList());
         }
 
-        for (Path jvm : jvmsByVersion().values()) {
+        for (Path jvm : Jdks.byVersion().values()) {
             assertNotEquals("", printVersion(jvm, List.of(), talkative).out());
             for (List<String> options : sets) {
                 assertEquals("", printVersion(jvm, options, talkative).out(), jvm + " " + options);
@@ -196,7 +197,7 @@ class JvmOptionsTest {
         }
     }
 
-    /** As the launcher does at a step's first run. Java 17 crashes when a class refers to a method twice in one way. */
+    /** The launcher writes such an archive at a step's first run. */
     @ParameterizedTest
     @ValueSource(strings = {"FindController", "KillNode", "PerfTest"})
     void theClassesOfAStepCanBeArchived(String step, @TempDir Path folder) throws Exception {
@@ -259,35 +260,26 @@ class JvmOptionsTest {
         }
     }
 
-    private static List<Path> jvms() throws IOException {
-        List<Path> jvms = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"))));
-        Path installed = Path.of("/usr/lib/jvm");
-        if (Files.isDirectory(installed))
-            try (Stream<Path> all = Files.list(installed)) {
-                all.sorted().forEach(jvms::add);
-            }
-        return jvms.stream()
-                .filter(jvm -> Files.isExecutable(jvm.resolve("bin/java")) && Files.isReadable(jvm.resolve("release")))
-                .toList();
+    /** The repository is an empty directory, so the download fails before anything starts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Cluster", "Lab", "CrashTest"})
+    void aScriptThatDownloadsLibrariesHasNoWarningOfTheJvm(String script, @TempDir Path directory) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env", "COURSIER_REPOSITORIES=" + directory.toUri()));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        Files.readAllLines(Repository.ROOT.resolve("scripts/" + script + ".java")).stream()
+                .filter(line -> line.startsWith("//RUNTIME_OPTIONS "))
+                .forEach(line -> command.add(line.substring("//RUNTIME_OPTIONS ".length())));
+        command.addAll(List.of(Jvm.ONLY_C1, "-cp", System.getProperty("java.class.path"), Download.class.getName()));
+
+        String err = AloneTest.run(directory, command.toArray(String[]::new)).err();
+
+        assertTrue(err.contains("Couldn't download Kafka 0.0.1"), err);
+        assertFalse(err.contains("WARNING"), err);
     }
 
-    /** Returns one installed JVM for each version that kraft-lab supports. */
-    private static Map<Integer, Path> jvmsByVersion() throws IOException {
-        Map<Integer, Path> byVersion = new TreeMap<>();
-        for (Path jvm : jvms()) {
-            if (version(jvm) >= 17) {
-                byVersion.putIfAbsent(version(jvm), jvm);
-            }
-        }
-        return byVersion;
-    }
-
-    private static int version(Path jvm) {
-        try {
-            Matcher m = Pattern.compile("JAVA_VERSION=\"(\\d+)").matcher(Files.readString(jvm.resolve("release")));
-            return m.find() ? Integer.parseInt(m.group(1)) : 0;
-        } catch (IOException e) {
-            return 0;
+    static final class Download {
+        public static void main(String... args) {
+            BrokerJars.classPath("0.0.1");
         }
     }
 
@@ -306,15 +298,10 @@ class JvmOptionsTest {
     }
 
     @Test
-    void compressionWarnsOfNothingOnAnyJvmFrom17() throws Exception {
-        Map<Integer, Path> byVersion = jvmsByVersion();
-        for (Path jvm : byVersion.values())
+    void compressionWarnsOfNothingOnAnyInstalledJvm() throws Exception {
+        for (Path jvm : Jdks.byVersion().values()) {
             assertEquals(new ContractTest.Ended(0, "500\n500\n500\n", ""), compress(jvm, NATIVE), jvm.toString());
-        Optional<Path> newer = byVersion.entrySet().stream()
-                .filter(e -> e.getKey() >= 24)
-                .map(Map.Entry::getValue)
-                .findFirst();
-        assumeFalse(newer.isEmpty(), "no JVM from 24 on is installed, which would warn");
-        assertTrue(compress(newer.get()).err().contains(NATIVE), "without the option it would");
+            assertTrue(compress(jvm).err().contains(NATIVE), "Without the option, " + jvm + " must warn.");
+        }
     }
 }

@@ -118,7 +118,7 @@ class LauncherCacheTest extends LauncherFixture {
         }
     }
 
-    /** Uses the messages that Maven 3.8 prints. */
+    /** Uses the messages that Maven prints. */
     @Test
     void whyMavenCouldNotFetchIt() throws Exception {
         Map<String, String> reasons = new LinkedHashMap<>();
@@ -223,7 +223,7 @@ class LauncherCacheTest extends LauncherFixture {
     /** Adds an alias whose script has a dependency, and returns the arguments that call it. */
     private static String[] scriptWithADependency() throws Exception {
         Files.writeString(repo.resolve("scripts/Needs.java"), """
-            //JAVA 17+
+            //JAVA 25+
             //DEPS info.picocli:picocli:4.7.7
             class Needs {
                 public static void main(String... args) {

@@ -18,7 +18,7 @@ import support.Repository;
 /** Runs a copy of ./jbang through a symbolic link from another folder, in its own environment. */
 abstract class LauncherFixture {
     static final String TINY = """
-        //JAVA 17+
+        //JAVA 25+
         class Tiny {
             public static void main(String... args) throws Exception {
                 switch (args[0]) {
@@ -201,7 +201,7 @@ abstract class LauncherFixture {
             #!/bin/sh
             case "$*" in
               *ArchiveClassesAtExit*) echo 'as a small runtime: no base CDS archive is loaded' >&2; exit 1 ;;
-              -version) echo 'version "17"' >&2; exit ;;
+              -version) echo 'version "25"' >&2; exit ;;
               *dev.jbang.Main*tiny*) printf "'%s' -classpath '%s' Tiny" "$0" "$0"; exit 255 ;;
               *dev.jbang.Main*) printf "'%s' -classpath '%s' Tiny args 'a b'" "$0" "$0"; exit 255 ;;
             esac
@@ -212,7 +212,7 @@ abstract class LauncherFixture {
               exit) exit "$3" ;;
             esac
             """);
-        if (withReleaseFile) Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        if (withReleaseFile) Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\n");
         return home;
     }
 

@@ -214,7 +214,7 @@ class LauncherTest extends LauncherFixture {
         executable(
                 Files.createDirectories(oddJava.resolve("bin")).resolve("java"), "#!/bin/sh\necho '\"x\"'; exit 255\n");
         executable(oddJava.resolve("bin/javac"), "#!/bin/sh\n");
-        Files.writeString(oddJava.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(oddJava.resolve("release"), "JAVA_VERSION=\"25\"\n");
         Path unlockable = Files.createDirectories(temp.resolve("unlockable/kraft-lab/lock"))
                 .getParent()
                 .getParent();
@@ -258,13 +258,13 @@ class LauncherTest extends LauncherFixture {
     void withoutJavaOneSentence() throws Exception {
         Ended none = run(Map.of("JAVA_HOME", ""), "", link.toString(), "tiny", "args");
         assertEquals(1, none.code());
-        assertOneLine(none, "Java 17 or newer is required (found: none)");
-        Path old = Files.createDirectories(temp.resolve("jdk-11"));
+        assertOneLine(none, "Java 25 or newer is required (found: none)");
+        Path old = Files.createDirectories(temp.resolve("jdk-21"));
         executable(Files.createDirectories(old.resolve("bin")).resolve("java"), "#!/usr/bin/env bash\nexit 99\n");
-        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"11.0.2\"\n");
-        Ended eleven = run(Map.of("JAVA_HOME", old.toString()), "", link.toString(), "tiny", "args");
-        assertEquals(1, eleven.code());
-        assertOneLine(eleven, "Java 17 or newer is required (found: " + old + "/bin/java)");
+        Files.writeString(old.resolve("release"), "JAVA_VERSION=\"21.0.2\"\n");
+        Ended tooOld = run(Map.of("JAVA_HOME", old.toString()), "", link.toString(), "tiny", "args");
+        assertEquals(1, tooOld.code());
+        assertOneLine(tooOld, "Java 25 or newer is required (found: " + old + "/bin/java)");
     }
 
     /** As in {@code docker run -u 12345}: Java calls the home of such a user "?", and makes that folder. */
@@ -279,7 +279,7 @@ class LauncherTest extends LauncherFixture {
             #!/bin/sh
             echo "$JBANG_DIR $JBANG_REPO $KRAFT_LAB_HOME"
             """);
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25\"\n");
         Path own = Files.createDirectories(temp.resolve("nameless/kraft-lab"));
         Files.createFile(own.resolve(jar().getFileName().toString().replace("-all", "")));
         Files.setAttribute(own, "unix:uid", 12_345);
@@ -298,7 +298,7 @@ class LauncherTest extends LauncherFixture {
             echo "[jbang] [ERROR] Cannot run program \\"${0}c\\": error=2, No such file or directory" >&2
             exit 1
             """);
-        Files.writeString(jre.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(jre.resolve("release"), "JAVA_VERSION=\"25\"\n");
         Ended e = run(Map.of("JAVA_HOME", jre.toString()), "", link.toString(), "tiny", "args");
         assertEquals(1, e.code());
         assertOneLine(e, jre + "/bin/java belongs to a JRE, which can't compile the scripts. Install a JDK");

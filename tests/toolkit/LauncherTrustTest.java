@@ -299,7 +299,7 @@ class LauncherTrustTest extends LauncherFixture {
     private static void javaThatPrints(Path java, String command) throws Exception {
         executable(
                 java,
-                "#!/usr/bin/env bash\n[[ $* != *-version* ]] || { echo 'version \"17\"' >&2; exit; }\ncat <<'END'\n"
+                "#!/usr/bin/env bash\n[[ $* != *-version* ]] || { echo 'version \"25\"' >&2; exit; }\ncat <<'END'\n"
                         + command + "\nEND\nexit 255\n");
     }
 

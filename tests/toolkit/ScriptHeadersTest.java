@@ -31,7 +31,7 @@ class ScriptHeadersTest {
         return found;
     }
 
-    /** On Windows, JBang passes a long command in a file, in which javac 21 rejects -J. */
+    /** On Windows, JBang passes a long command in a file, in which javac rejects -J. */
     @Test
     void noHeaderHasAnOptionForTheCompilersJvm() throws Exception {
         List<String> options = directives("JAVAC_OPTIONS|COMPILE_OPTIONS", "scripts", "tests", "bench", "examples");
@@ -47,6 +47,7 @@ class ScriptHeadersTest {
         assertEquals(
                 Set.of(
                         "//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED",
+                        "//RUNTIME_OPTIONS --sun-misc-unsafe-memory-access=allow",
                         "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS)),
                 Set.copyOf(directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts")));
     }

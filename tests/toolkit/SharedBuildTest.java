@@ -172,7 +172,7 @@ class SharedBuildTest extends LauncherFixture {
 
     private static Path javaThatPrintsItsArguments() throws Exception {
         Path home = Files.createDirectories(temp.resolve("printing"));
-        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\n");
         executable(Files.createDirectories(home.resolve("bin")).resolve("java"), """
             #!/bin/sh
             case "$*" in

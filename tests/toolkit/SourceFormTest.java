@@ -50,7 +50,7 @@ class SourceFormTest {
         List<String> header = header(file);
         boolean composite = isComposite(file);
         assertEquals("///usr/bin/env jbang \"$0\" \"$@\" ; exit $?", header.get(0));
-        assertEquals("//JAVA 17+", header.get(1));
+        assertEquals("//JAVA 25+", header.get(1));
         assertTrue(
                 header.get(header.size() - 1).startsWith("//DESCRIPTION "),
                 "the header ends with " + header.get(header.size() - 1));
@@ -127,21 +127,6 @@ class SourceFormTest {
         assertEquals(1, unit.getTypeDecls().size(), "top-level classes");
         ClassTree type = (ClassTree) unit.getTypeDecls().get(0);
         assertEquals(file.getFileName().toString(), type.getSimpleName() + ".java");
-    }
-
-    /** Java 17's compiler reads sources in the locale's encoding. Without a locale, as under cron, that is ASCII. */
-    @Test
-    void sourcesAreAscii() throws Exception {
-        for (String folder : List.of("scripts", "tests", "bench", "generators"))
-            try (var files = Files.walk(REPO.resolve(folder))) {
-                for (Path file :
-                        files.filter(f -> f.toString().endsWith(".java")).toList())
-                    assertFalse(
-                            Files.readString(file).chars().anyMatch(c -> c > 126),
-                            file
-                                    + " has characters that need an encoding: write them as escapes of four"
-                                    + " hexadecimal digits");
-            }
     }
 
     @Test

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:connect-runtime:4.3.1
 //DEPS org.apache.kafka:connect-file:4.3.1
 //DEPS org.slf4j:slf4j-simple:1.7.36

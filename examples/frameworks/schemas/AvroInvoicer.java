@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
+//JAVA 25+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS org.apache.avro:avro:1.12.2
 //DEPS org.springframework.cloud:spring-cloud-stream-schema-registry-client:4.0.5

@@ -1,4 +1,4 @@
-//DEPS org.apache.httpcomponents.core5:httpcore5-h2:5.4.4
+//DEPS org.apache.httpcomponents.core5:httpcore5-h2:5.5.1
 
 package scripts.crashtest.calls;
 

@@ -135,7 +135,7 @@ final class TableMisfit {
         return switch (state.difference()) {
             case SEVERAL_ROWS ->
                 key + " had " + ids.size() + " rows, with the IDs " + ids.get(0) + (ids.size() > 2 ? " to " : " and ")
-                        + ids.get(ids.size() - 1);
+                        + ids.getLast();
             case NO_ROW -> key + " had no row after " + newest;
             case OLD_ROW -> key + " still had ID " + ids.get(0) + " after " + newest;
         };

@@ -119,7 +119,7 @@ public final class TopicOutput {
         return suspects.flatMap(isSuspect ->
                         later.stream().filter(period -> period.faults().stream().anyMatch(isSuspect)))
                 .findFirst()
-                .orElse(later.get(later.size() - 1))
+                .orElse(later.getLast())
                 .number;
     }
 }

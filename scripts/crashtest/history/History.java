@@ -96,7 +96,7 @@ public final class History {
         if (entry instanceof Entry.PeriodStart start) {
             periods.add(new Period(periods.size(), drainedInputs, start));
         } else if (!periods.isEmpty()) {
-            periods.get(periods.size() - 1).add(entry);
+            periods.getLast().add(entry);
         }
         if (entry instanceof Entry.PeriodEnd end) {
             drainedInputs = end.inputs();

@@ -109,7 +109,7 @@ public final class LogErrors {
     private void addException(String message, boolean isCause) {
         boolean continuesLatest = isCause ? hasException : isOpen && (!hasException || isGroup);
         isGroup = message.contains(" sub-exception");
-        String context = continuesLatest ? errors.remove(errors.size() - 1).context() + "\n" : "";
+        String context = continuesLatest ? errors.removeLast().context() + "\n" : "";
         errors.add(new LogError(message.strip(), context + message, false));
         isOpen = true;
         hasException = true;
@@ -120,14 +120,13 @@ public final class LogErrors {
         Matcher level = LEVEL.matcher(line);
         if (awaitsDescription) {
             awaitsDescription = false;
-            errors.remove(errors.size() - 1);
+            errors.removeLast();
             String message = "The application failed to start: " + line.strip();
             errors.add(new LogError(message, message, false));
         } else if (line.equals("Description:") && !errors.isEmpty()) {
             awaitsDescription = true;
-        } else if (isOpen
-                && HEADING.matcher(errors.get(errors.size() - 1).context()).matches()) {
-            LogError heading = errors.remove(errors.size() - 1);
+        } else if (isOpen && HEADING.matcher(errors.getLast().context()).matches()) {
+            LogError heading = errors.removeLast();
             errors.add(new LogError(line.strip(), heading.context() + line, heading.isWarning()));
         } else if (level.find()
                 && level.start() < MAX_LEVEL_POSITION

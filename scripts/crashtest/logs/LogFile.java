@@ -44,7 +44,7 @@ public record LogFile(Path path, Path original, Secrets secrets) {
     /** These lines must never be shown or stored. */
     public Stream<String> rawLines(long from, long to) {
         try (RandomAccessFile in = new RandomAccessFile(original.toFile(), "r")) {
-            byte[] bytes = new byte[(int) Math.max(0, Math.min(Math.min(to, in.length()) - from, MAX_READ_BYTES))];
+            byte[] bytes = new byte[Math.clamp(Math.min(to, in.length()) - from, 0, MAX_READ_BYTES)];
             in.seek(from);
             in.readFully(bytes);
             return new String(bytes, UTF_8).lines();

@@ -34,8 +34,7 @@ final class CrashTestChart {
     CrashTestChart(Timeline timeline) {
         this.timeline = timeline;
         from = timeline.samples.get(0).time();
-        to = Math.max(
-                from + 1, timeline.samples.get(timeline.samples.size() - 1).time());
+        to = Math.max(from + 1, timeline.samples.getLast().time());
         bottom = LANES_TOP + LANE_HEIGHT * timeline.instances.size();
     }
 
@@ -74,7 +73,7 @@ final class CrashTestChart {
     }
 
     private long x(long time) {
-        return LEFT + Math.round((RIGHT - LEFT) * Math.max(0, Math.min(1, (double) (time - from) / (to - from))));
+        return LEFT + Math.round((RIGHT - LEFT) * Math.clamp((double) (time - from) / (to - from), 0, 1));
     }
 
     /** The label is the fault's row in the table. */

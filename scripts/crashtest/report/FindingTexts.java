@@ -84,7 +84,7 @@ final class FindingTexts {
             others.add(Quantity.of(unnamed, "further fault"));
         }
         if (others.size() > 1) {
-            others.add("and " + others.remove(others.size() - 1));
+            others.add("and " + others.removeLast());
         }
 
         String sameStory = "The same story fits " + String.join(", ", others) + ".";

@@ -60,7 +60,7 @@ public final class JvmDump {
         /** Returns up to two parts of the package's name. */
         List<String> rootPackage() {
             List<String> parts = List.of(method.split("\\.", -1));
-            return parts.subList(0, Math.max(0, Math.min(2, parts.size() - 2)));
+            return parts.subList(0, Math.clamp(parts.size() - 2, 0, 2));
         }
     }
 

@@ -75,8 +75,7 @@ public final class PythonDump {
             if (THREAD.matcher(line).matches()) {
                 stacks.add(new ArrayList<>());
             } else if (frame.matches() && !stacks.isEmpty()) {
-                stacks.get(stacks.size() - 1)
-                        .add(new Frame(frame.group(1), Integer.parseInt(frame.group(2)), frame.group(3)));
+                stacks.getLast().add(new Frame(frame.group(1), Integer.parseInt(frame.group(2)), frame.group(3)));
             }
         }
         return stacks.stream().map(PythonDump::describe).toList();

@@ -60,7 +60,7 @@ public final class Narrator {
                 repetitions = 1;
             }
         }
-        if (!events.isEmpty() && events.get(events.size() - 1) instanceof Restart) {
+        if (!events.isEmpty() && events.getLast() instanceof Restart) {
             lines.add(Story.Line.remark("Nothing more happened to the record."));
         }
         return Story.shorten(lines, MAX_LINES, count -> "... " + count + " further lines ...");

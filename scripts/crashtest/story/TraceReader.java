@@ -101,9 +101,9 @@ public final class TraceReader {
     private RecordTrace toTrace() {
         // A restart for a later fault matters only if something happened to the record afterwards.
         while (isOver
-                && events.get(events.size() - 1) instanceof Restart restart
+                && events.getLast() instanceof Restart restart
                 && !(neededRestart && restart.ending() == Ending.UNRESPONSIVE)) {
-            events.remove(events.size() - 1);
+            events.removeLast();
         }
 
         // A topic such as an audit log gets records without a fault too, so it says nothing about their fate.

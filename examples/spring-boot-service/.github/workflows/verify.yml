@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # This step needs kraft-lab.url to be set in pom.xml.
       - run: mvn --batch-mode verify

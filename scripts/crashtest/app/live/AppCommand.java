@@ -102,7 +102,7 @@ public record AppCommand(List<String> words) {
         List<String> command = new ArrayList<>();
         for (String word : withoutAssignments()) {
             boolean isScript = !command.isEmpty()
-                    && SCRIPT_OPTION.matcher(command.get(command.size() - 1)).matches()
+                    && SCRIPT_OPTION.matcher(command.getLast()).matches()
                     && command.stream().anyMatch(SHELL.asMatchPredicate());
             command.add(
                     isScript

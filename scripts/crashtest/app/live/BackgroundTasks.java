@@ -14,7 +14,9 @@ import scripts.lib.core.util.Daemons;
 
 /** The threads that feed, supervise and watch an application. This class is thread-safe. */
 final class BackgroundTasks {
+    @SuppressWarnings("UndefinedEquals") // The executor's futures are compared by identity.
     private final Map<Future<Void>, Optional<AppInstance>> subjects = new ConcurrentHashMap<>();
+
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("crash-test"));
 
     private volatile Optional<AppInstance> suspect = Optional.empty();

@@ -34,7 +34,7 @@ import scripts.lib.core.os.Platform;
  * would make every user download them. The codecs that use them are therefore compiled here, and not in that build.
  */
 public final class CodecLibraries {
-    private static final String PROTOBUF_VERSION = "4.36.2";
+    private static final String PROTOBUF_VERSION = "4.37.1";
 
     // The first class of each list is the codec.
     private static final List<String> AVRO_CLASSES = List.of("AvroCodec", "AvroReader", "AvroWriter");
@@ -52,7 +52,7 @@ public final class CodecLibraries {
                 : Dependency.of("com.google.protobuf", "protobuf-java-util", PROTOBUF_VERSION);
         Fetch fetch = Fetch.create().addDependencies(library);
         if (format == SchemaFormat.PROTOBUF) {
-            fetch.addDependencies(Dependency.of("com.google.api.grpc", "proto-google-common-protos", "2.63.1"));
+            fetch.addDependencies(Dependency.of("com.google.api.grpc", "proto-google-common-protos", "2.85.0"));
         }
         return download(fetch, library);
     }

@@ -123,7 +123,7 @@ public final class RegistryServer implements Closeable {
         for (String segment : path) {
             boolean isName = !shape.isEmpty()
                     && Set.of("subjects", "versions", "ids", "guids", "config", "mode")
-                            .contains(shape.get(shape.size() - 1));
+                            .contains(shape.getLast());
             shape.add(isName ? "*" : segment);
         }
         return String.join("/", shape);

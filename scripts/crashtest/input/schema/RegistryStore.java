@@ -55,7 +55,7 @@ final class RegistryStore {
                     .filter(version -> version.subject.equals(subject))
                     .count();
             versions.add(new Version(subject, (int) earlier + 1, stored, metadata));
-            return versions.get(versions.size() - 1);
+            return versions.getLast();
         });
     }
 

@@ -48,7 +48,7 @@ final class FaultSummary {
                 .sorted()
                 .map(String::valueOf)
                 .toList();
-        String last = ids.get(ids.size() - 1);
+        String last = ids.getLast();
         String names = ids.size() == 1
                 ? translator.translate("impact.node", last)
                 : translator.translate("impact.nodes", String.join(", ", ids.subList(0, ids.size() - 1)), last);

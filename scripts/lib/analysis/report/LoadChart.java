@@ -47,7 +47,7 @@ final class LoadChart {
     LoadChart(List<List<Step>> tests) {
         for (List<Step> test : tests) {
             lines.stream()
-                    .filter(line -> line.get(line.size() - 1).to <= test.get(0).from)
+                    .filter(line -> line.getLast().to <= test.get(0).from)
                     .findFirst()
                     .ifPresentOrElse(line -> line.addAll(test), () -> lines.add(new ArrayList<>(test)));
         }

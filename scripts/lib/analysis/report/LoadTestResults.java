@@ -31,7 +31,7 @@ final class LoadTestResults {
             if (Boolean.TRUE.equals(fields.get("steady")) && !summaries.isEmpty()) {
                 // This summary follows that of the whole test, whose failed sends still count.
                 Map<String, Object> steady = new HashMap<>(fields);
-                steady.put("failed", summaries.remove(summaries.size() - 1).value("failed"));
+                steady.put("failed", summaries.removeLast().value("failed"));
                 summaries.add(new Event(steady));
             } else {
                 summaries.add(new Event(fields));

@@ -28,7 +28,7 @@ enum RunProgress {
 
     /** A page that follows only an event file never sees verdict.json. The replica check is the lab's last check. */
     private static boolean hasFinishedSteps(RunModel run) {
-        Long lastStepEndUs = run.steps.get(run.steps.size() - 1).to();
+        Long lastStepEndUs = run.steps.getLast().to();
         if (lastStepEndUs == null) {
             return false;
         }

@@ -92,7 +92,7 @@ final class ProcessedRanges {
     private final List<Run> runs = new ArrayList<>();
 
     void add(ProcessedRange range) {
-        Run lastRun = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        Run lastRun = runs.isEmpty() ? null : runs.getLast();
         if (lastRun != null && lastRun.canAppend(range)) {
             lastRun.append(range);
         } else {

@@ -43,7 +43,7 @@ final class LogPart {
     boolean readAppended(FileChannel file) throws IOException {
         long size = file.size();
         do {
-            byte[] chunk = read(file, position, (int) Math.max(0, Math.min(size - position, CHUNK_BYTES)));
+            byte[] chunk = read(file, position, Math.clamp(size - position, 0, CHUNK_BYTES));
 
             // Comparing after the read ensures that the chunk doesn't come from content that has replaced this part.
             boolean isIntact = Arrays.equals(head, read(file, 0, head.length))

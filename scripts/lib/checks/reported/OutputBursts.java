@@ -41,7 +41,7 @@ final class OutputBursts {
         }
 
         if (!bursts.isEmpty() && startMs - lastEndMs <= MAX_GAP_MS) {
-            Burst open = bursts.remove(bursts.size() - 1);
+            Burst open = bursts.removeLast();
             bursts.add(new Burst(open.startMs, open.bytes + bytes, endsWithLine));
         } else {
             bursts.add(new Burst(startMs, bytes, endsWithLine));

@@ -379,7 +379,7 @@ public final class GroupHistory {
             Owner latest = latest(owners);
             long stoppedSinceMicros = nowMicros;
             if (latest.isUnassigned() && nowMicros - latest.fromMicros() < SHUTDOWN_WINDOW_MICROS) {
-                owners.remove(owners.size() - 1);
+                owners.removeLast();
                 stoppedSinceMicros = latest.fromMicros();
             }
             owners.add(new Owner(stoppedSinceMicros, null, false));
@@ -395,6 +395,6 @@ public final class GroupHistory {
     }
 
     private static Owner latest(List<Owner> owners) {
-        return owners.get(owners.size() - 1);
+        return owners.getLast();
     }
 }

@@ -65,7 +65,7 @@ public final class BrokerJars {
 
     private static Stream<String> fetched(String version) {
         Dependency broker = Dependency.of("org.apache.kafka", "kafka_2.13", version);
-        Dependency log = Dependency.of("org.slf4j", "slf4j-simple", "1.7.36");
+        Dependency log = Dependency.of("org.slf4j", "slf4j-simple", "2.0.20");
         try {
             return Fetch.create().addDependencies(broker, log).fetch().stream().map(File::toString);
         } catch (CoursierError e) {

@@ -119,7 +119,7 @@ final class LogSummary {
         Map<MergeKey, Event> latestByKey = new HashMap<>();
         for (Entry entry : sorted) {
             Event event = latestByKey.get(entry.mergeKey());
-            if (event == null || !belongsTo(entry, event, events.get(events.size() - 1))) {
+            if (event == null || !belongsTo(entry, event, events.getLast())) {
                 event = new Event(entry);
                 events.add(event);
                 latestByKey.put(entry.mergeKey(), event);

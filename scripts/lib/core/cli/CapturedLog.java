@@ -92,7 +92,7 @@ public final class CapturedLog {
     /** Unlike a channel, this kind of file can be read by a thread that Ctrl-C has interrupted. */
     private byte[] readFrom(long start) throws IOException {
         try (RandomAccessFile in = new RandomAccessFile(original.toFile(), "r")) {
-            byte[] bytes = new byte[(int) Math.max(0, Math.min(BLOCK_BYTES, in.length() - start))];
+            byte[] bytes = new byte[Math.clamp(in.length() - start, 0, BLOCK_BYTES)];
             in.seek(start);
             return Arrays.copyOf(bytes, Math.max(0, in.read(bytes)));
         }

@@ -3,7 +3,6 @@
 package scripts.lib.core.cli;
 
 import java.math.BigDecimal;
-import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
@@ -11,16 +10,12 @@ import picocli.CommandLine.TypeConversionException;
 public final class Numbers {
     /** Makes all numeric options of the command line accept these notations. */
     public static void registerConverters(CommandLine commandLine) {
-        // These are loops because Java 17 crashes if it archives two equal method references for picocli.
-        for (var type : List.of(long.class, Long.class)) {
-            commandLine.registerConverter(type, Numbers::parseLong);
-        }
-        for (var type : List.of(int.class, Integer.class)) {
-            commandLine.registerConverter(type, Numbers::parseInt);
-        }
-        for (var type : List.of(double.class, Double.class)) {
-            commandLine.registerConverter(type, Numbers::parseDouble);
-        }
+        commandLine.registerConverter(long.class, Numbers::parseLong);
+        commandLine.registerConverter(Long.class, Numbers::parseLong);
+        commandLine.registerConverter(int.class, Numbers::parseInt);
+        commandLine.registerConverter(Integer.class, Numbers::parseInt);
+        commandLine.registerConverter(double.class, Numbers::parseDouble);
+        commandLine.registerConverter(Double.class, Numbers::parseDouble);
     }
 
     public static long parseLong(String text) {

@@ -1,5 +1,5 @@
 //DEPS info.picocli:picocli:4.7.7
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
 
 package scripts.lib.core.cli;
 

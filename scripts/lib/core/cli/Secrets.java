@@ -1,4 +1,4 @@
-//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.23.1
 
 package scripts.lib.core.cli;
 

@@ -88,7 +88,7 @@ public final class StatusArea {
         // Between draws, the cursor rests at the start of the area's last line.
         int width = width();
         int previousRows = drawnLines.stream().mapToInt(this::rowsOccupiedBy).sum();
-        int rowsUp = drawnLines.isEmpty() ? 0 : previousRows - rowsOccupiedBy(drawnLines.get(drawnLines.size() - 1));
+        int rowsUp = drawnLines.isEmpty() ? 0 : previousRows - rowsOccupiedBy(drawnLines.getLast());
         String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
 
         drawnLines = lines.stream()

@@ -1,7 +1,9 @@
 //DEPS org.apache.kafka:kafka-clients:4.4.0
-//DEPS com.fasterxml.jackson.core:jackson-databind:2.21.7
-//DEPS org.bitbucket.b_c:jose4j:0.9.6
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
+//DEPS org.bitbucket.b_c:jose4j:0.9.7
+// This replaces Kafka's older API, which wouldn't find the logger.
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 
 package scripts.lib.core.connection;
 

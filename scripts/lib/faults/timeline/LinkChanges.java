@@ -110,7 +110,7 @@ final class LinkChanges {
                 first = change;
                 actions.add(new ArrayList<>());
             }
-            actions.get(actions.size() - 1).add(change);
+            actions.getLast().add(change);
         }
         return actions;
     }

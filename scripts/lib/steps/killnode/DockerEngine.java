@@ -3,7 +3,7 @@
 // The version of Bouncy Castle that docker-java asks for has a security advisory.
 //DEPS org.bouncycastle:bcpkix-jdk18on:1.87
 // Without the annotations that docker-java was compiled with, javac prints warnings.
-//DEPS org.immutables:value-annotations:2.10.1
+//DEPS org.immutables:value-annotations:2.12.3
 // This file explains why a fat JAR needs it.
 //RESOURCES META-INF/=../../../all/BCRSA204.RSA
 

@@ -177,7 +177,7 @@ final class EventSummary {
         language = event.text("language", language);
 
         boolean isStart = event.text("state").equals("start");
-        long startMicros = isStart || steps.isEmpty() ? event.time() : steps.remove(steps.size() - 1).startMicros;
+        long startMicros = isStart || steps.isEmpty() ? event.time() : steps.removeLast().startMicros;
         String title = event.text("phase");
         long durationMs = isStart ? Step.UNFINISHED : Math.round(event.number("ms"));
         steps.add(new Step(title, startMicros, durationMs));

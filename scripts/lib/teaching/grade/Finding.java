@@ -49,7 +49,7 @@ record Finding(
     }
 
     String name() {
-        return RunNames.fileName(path.get(path.size() - 1));
+        return RunNames.fileName(path.getLast());
     }
 
     /** Returns this finding and all findings below it. */

@@ -240,7 +240,7 @@ public final class Guesses {
     private GradedAnswer gradeQuestion(Question question) {
         Solution solution = solutions.get(question);
         List<Guess> attempts = guesses.get(question);
-        Guess lastAttempt = attempts.get(attempts.size() - 1);
+        Guess lastAttempt = attempts.getLast();
         if (solution == null) {
             return new GradedAnswer(question.text, lastAttempt.text, false, "", "");
         }

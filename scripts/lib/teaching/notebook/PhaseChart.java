@@ -18,7 +18,7 @@ public record PhaseChart(String title, List<Row> rows) implements Chart {
         }
 
         private long durationMs() {
-            return millisUntil(bars.get(bars.size() - 1).to);
+            return millisUntil(bars.getLast().to);
         }
     }
 

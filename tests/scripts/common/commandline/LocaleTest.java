@@ -120,7 +120,7 @@ class LocaleTest {
         return found;
     }
 
-    /** Without a locale, as under cron, Java 17 would read and write ASCII. */
+    /** The user can change the default charset with the property file.encoding. */
     private static boolean followsTheEncoding(String made, String arguments) {
         boolean reads = made.matches("FileReader|FileWriter|InputStreamReader|OutputStreamWriter")
                 || made.matches("PrintWriter|String") && arguments.matches("System\\..*|.*readAllBytes\\(\\)");

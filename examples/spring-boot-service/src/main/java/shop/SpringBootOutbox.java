@@ -1,8 +1,8 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-//JAVA 17+
-//DEPS org.springframework.boot:spring-boot-starter-kafka:4.1.3
-//DEPS org.springframework.boot:spring-boot-starter-jdbc:4.1.3
-//DEPS org.postgresql:postgresql:42.7.8
+//JAVA 25+
+//DEPS org.springframework.boot:spring-boot-starter-kafka:4.2.1
+//DEPS org.springframework.boot:spring-boot-starter-jdbc:4.2.1
+//DEPS org.postgresql:postgresql:42.7.15
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlogging.level.root=warn
 
 package shop;

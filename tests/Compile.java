@@ -51,10 +51,11 @@ import javax.tools.ToolProvider;
  * <pre>jbang tests/Compile.java CLASS_PATH FILE</pre>
  */
 class Compile {
-    /** All of javac's lints, except three that don't suit this code. */
+    /** All of javac's lints, except four that don't suit this code. */
     private static final String LINTS = "-Xlint:all"
-            + ",-dangling-doc-comments" // The older files get no new lint rule.
+            + ",-dangling-doc-comments" // A misplaced comment is a matter of style.
             + ",-serial" // Our exceptions are never serialized.
+            + ",-this-escape" // Nothing outside this project extends our classes.
             + ",-try"; // Some resources exist only to be closed, and close() may be interrupted.
 
     /**

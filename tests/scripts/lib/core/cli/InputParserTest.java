@@ -58,6 +58,7 @@ class InputParserTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '`',
             value = {
                 "--count | 3g | '3g' is not a whole number",
                 "--count | 3e9 | '3e9' is too large",

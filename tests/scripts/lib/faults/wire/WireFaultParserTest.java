@@ -57,8 +57,8 @@ class WireFaultParserTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        ''                                    | must start with delay, drop, swallow, refuse or silence
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        ``                                    | must start with delay, drop, swallow, refuse or silence
         swalow produce                        | must start with delay, drop, swallow, refuse or silence
         drop prodce                           | 'prodce' isn't a request type. Use produce, fetch, commit
         drop produce fetch                    | more than one 'request' clause

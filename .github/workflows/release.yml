@@ -21,6 +21,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: mvn --batch-mode package
       - name: Check that the tag names the JAR's version
         run: test "$(java -jar target/release/kraft-lab.jar --version)" = "kraft-lab ${GITHUB_REF_NAME#v}"

@@ -28,6 +28,9 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: tests/mutate -Dthreads=2 -DmutationThreshold=90
       - uses: actions/upload-artifact@v6
         if: always()

@@ -1,5 +1,5 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
-// Spark 3.5 doesn't run on a later JDK.
+// Spark 3.5 needs JDK 17, which JBang downloads if it is missing.
 //JAVA 17
 //DEPS org.apache.spark:spark-sql_2.12:3.5.10
 //DEPS org.apache.spark:spark-sql-kafka-0-10_2.12:3.5.10

@@ -117,7 +117,8 @@
               <skip>${skipTests}</skip>
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>
-                -XX:TieredStopAtLevel=1 -jar "${kraft-lab.jar}" crash-test ${crash-test.options} @crash-test.args
+                -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow
+                -jar "${kraft-lab.jar}" crash-test ${crash-test.options} @crash-test.args
               </commandlineArgs>
             </configuration>
           </execution>

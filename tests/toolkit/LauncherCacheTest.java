@@ -9,6 +9,7 @@ import java.util.*;
 import java.util.stream.*;
 import java.util.zip.*;
 import org.junit.jupiter.api.*;
+import support.Jdks;
 
 /**
  * Proves how the launcher gets a JBang that the machine lacks, and that a full disk or a half-written file changes no
@@ -371,24 +372,12 @@ class LauncherCacheTest extends LauncherFixture {
 
     /** Java 25 prints errors about archives that it uses all the same. */
     @Test
-    void aLaterJavaSaysNothingOfItsClassArchives() throws Exception {
-        Path later = laterJava();
-        assumeTrue(later != null, "no Java after 17 in /usr/lib/jvm");
+    void theNewestJavaSaysNothingOfItsClassArchives() throws Exception {
+        Path newest = Jdks.newest();
         for (int i = 0; i < 3; i++) {
-            Ended e = run(Map.of("JAVA_HOME", later.toString()), "", link.toString(), "light", "exit", "13");
+            Ended e = run(Map.of("JAVA_HOME", newest.toString()), "", link.toString(), "light", "exit", "13");
             assertEquals(13, e.code(), e.err());
             assertFalse(e.err().contains("[cds]"), e.err());
-        }
-    }
-
-    private static Path laterJava() throws IOException {
-        Path all = Path.of("/usr/lib/jvm");
-        if (!Files.isDirectory(all)) return null;
-        try (Stream<Path> homes = Files.list(all)) {
-            return homes.filter(home -> home.getFileName().toString().matches(".*\\b2[1-9]\\b.*"))
-                    .filter(home -> Files.exists(home.resolve("bin/javac")))
-                    .findFirst()
-                    .orElse(null);
         }
     }
 

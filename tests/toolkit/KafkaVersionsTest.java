@@ -14,6 +14,7 @@ import scripts.KillNode;
 import scripts.Nodes;
 import scripts.WatchIsr;
 import scripts.WatchLeaders;
+import scripts.lib.core.util.Daemons;
 import support.ChildArchive;
 import support.PlantedBrokers;
 import support.Ports;
@@ -91,7 +92,8 @@ class KafkaVersionsTest {
         assertTrue(none.err().contains("nothing is listening there"), none.err());
 
         until[3] = "2m";
-        Future<TestCluster.Run> waiting = CompletableFuture.supplyAsync(() -> TestCluster.run(WatchIsr::run, until));
+        Future<TestCluster.Run> waiting =
+                CompletableFuture.supplyAsync(() -> TestCluster.run(WatchIsr::run, until), Daemons.NEW_THREAD);
         assertThrows(TimeoutException.class, () -> waiting.get(700, TimeUnit.MILLISECONDS));
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, port)) {
             assertEquals(0, waiting.get().code(), waiting.get().toString());

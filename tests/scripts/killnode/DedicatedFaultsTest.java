@@ -32,6 +32,7 @@ import scripts.KillNode;
 import scripts.Nodes;
 import scripts.ResilientProducer;
 import scripts.lib.cluster.embedded.KafkaJvm;
+import scripts.lib.core.util.Daemons;
 import support.Ports;
 import support.TestCluster;
 import support.TestOrder;
@@ -218,16 +219,18 @@ class DedicatedFaultsTest {
         int other = Ports.reserve();
         Path events = temp.resolve("found.jsonl");
         String both = bootstrap + ",localhost:" + other;
-        CompletableFuture<TestCluster.Run> producing = CompletableFuture.supplyAsync(() -> TestCluster.run(
-                ResilientProducer::run,
-                TestCluster.with(
-                        new String[] {"-b", both, "--topic", "led", "--rate", "50", "--count", "500"},
-                        "--events",
-                        events.toString(),
-                        "--command-property",
-                        "delivery.timeout.ms=40000",
-                        "request.timeout.ms=10000",
-                        "linger.ms=0")));
+        CompletableFuture<TestCluster.Run> producing = CompletableFuture.supplyAsync(
+                () -> TestCluster.run(
+                        ResilientProducer::run,
+                        TestCluster.with(
+                                new String[] {"-b", both, "--topic", "led", "--rate", "50", "--count", "500"},
+                                "--events",
+                                events.toString(),
+                                "--command-property",
+                                "delivery.timeout.ms=40000",
+                                "request.timeout.ms=10000",
+                                "linger.ms=0")),
+                Daemons.NEW_THREAD);
         TestCluster.await(
                 "an acknowledgement",
                 () -> Files.exists(events) && Files.readString(events).contains("\"type\":\"ack\""));

@@ -22,6 +22,7 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.util.Daemons;
 import support.TestCluster;
 
 /** Tests that the witness proxy and resilient-producer record the same acknowledgements, even if nodes are killed. */
@@ -78,7 +79,8 @@ class WitnessAgreementTest {
                 WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
             CompletableFuture<TestCluster.Run> kill = CompletableFuture.completedFuture(null);
             if (killsLeader) {
-                kill = CompletableFuture.supplyAsync(() -> TestCluster.killNode("leader:" + TOPIC + "-0"));
+                kill = CompletableFuture.supplyAsync(
+                        () -> TestCluster.killNode("leader:" + TOPIC + "-0"), Daemons.NEW_THREAD);
             }
 
             String rate = killsLeader ? "100" : "1000";

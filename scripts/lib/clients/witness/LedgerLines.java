@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Daemons;
 
 /** Writes JSON lines to the ledger file. Write errors are deferred to {@link #close}, so clients aren't disturbed. */
 final class LedgerLines implements Closeable {
@@ -22,7 +23,7 @@ final class LedgerLines implements Closeable {
     private static final int FLUSH_DELAY_MS = 50;
 
     private static final Executor DELAYED_EXECUTOR =
-            CompletableFuture.delayedExecutor(FLUSH_DELAY_MS, TimeUnit.MILLISECONDS);
+            CompletableFuture.delayedExecutor(FLUSH_DELAY_MS, TimeUnit.MILLISECONDS, Daemons.NEW_THREAD);
 
     private final OutputStream out;
     private boolean isFlushScheduled;

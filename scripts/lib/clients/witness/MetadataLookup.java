@@ -23,6 +23,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.core.connection.ClusterConnection;
+import scripts.lib.core.util.Daemons;
 
 /**
  * Queries the cluster for information that doesn't appear in the proxied traffic.
@@ -144,7 +145,7 @@ class MetadataLookup {
 
     private synchronized CompletableFuture<Admin> connect() {
         if (futureAdmin == null || futureAdmin.isCompletedExceptionally()) {
-            futureAdmin = CompletableFuture.supplyAsync(adminFactory);
+            futureAdmin = CompletableFuture.supplyAsync(adminFactory, Daemons.NEW_THREAD);
         }
         return futureAdmin;
     }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.FindController;
 import scripts.WatchIsr;
+import scripts.lib.core.util.Daemons;
 import support.OddCluster;
 import support.TestCluster;
 import support.TestOrder;
@@ -103,7 +104,8 @@ class DedicatedQuorumTest {
     void watchIsrSeesThatTheQuorumIsLostThoughEveryBrokerAnswers() throws Exception {
         Path events = temp.resolve("watch.jsonl");
         Future<TestCluster.Run> watching = CompletableFuture.supplyAsync(
-                () -> watch("--until", "no-quorum", "--timeout", "1m", "--events", events.toString()));
+                () -> watch("--until", "no-quorum", "--timeout", "1m", "--events", events.toString()),
+                Daemons.NEW_THREAD);
         TestCluster.await(
                 "a watcher that sees the quorum",
                 () -> Files.exists(events) && Files.readString(events).contains("\"isr\""));

@@ -17,6 +17,7 @@ import scripts.FindController;
 import scripts.Health;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Daemons;
 import support.PlantedBrokers;
 import support.Ports;
 import support.TestCluster;
@@ -101,7 +102,8 @@ class RestartAgreementTest {
     void startNodeWaitsUntilTheBrokerIsUnfenced() throws Exception {
         start(PlantedBrokers.Kind.KAFKA_4);
         brokers.fenced = Set.of(3);
-        var start = CompletableFuture.supplyAsync(() -> run(KillNode::run, "3 --restore --start-command true"));
+        var start = CompletableFuture.supplyAsync(
+                () -> run(KillNode::run, "3 --restore --start-command true"), Daemons.NEW_THREAD);
 
         TestCluster.await(
                 "repeated requests",

@@ -169,8 +169,6 @@ class HealthClaimsTest {
 
     @Test
     void aLeftoverThrottleIsRemoved() throws Exception {
-        set(new ConfigResource(ConfigResource.Type.BROKER, "3"), "follower.replication.throttled.rate=1");
-        setOnOrders("follower.replication.throttled.replicas=*");
         nodes.stop(3);
         TestCluster.run(
                         PerfTest::run,
@@ -181,6 +179,18 @@ class HealthClaimsTest {
                         "-b",
                         cluster.bootstrap())
                 .exits(Cli.OK);
+
+        // A starting broker fetches before it applies its own throttle, so it could catch up too early.
+        String leader = admin.describeTopics(List.of("orders"))
+                .allTopicNames()
+                .get()
+                .get("orders")
+                .partitions()
+                .getFirst()
+                .leader()
+                .idString();
+        set(new ConfigResource(ConfigResource.Type.BROKER, leader), "leader.replication.throttled.rate=1");
+        setOnOrders("leader.replication.throttled.replicas=*");
         nodes.start(3);
         nodes.awaitBrokers(3);
 

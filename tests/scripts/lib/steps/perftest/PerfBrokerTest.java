@@ -17,6 +17,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Daemons;
 import support.Golden;
 import support.KnownProducer;
 import support.TestCluster;
@@ -85,7 +86,7 @@ class PerfBrokerTest {
                         if (index == RECORDS_BEFORE_PAUSE) {
                             flush(); // This ensures that the producer is connected.
                             signal("STOP", pid);
-                            CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS)
+                            CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, Daemons.NEW_THREAD)
                                     .execute(() -> signal("CONT", pid));
                         }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
+import scripts.lib.analysis.report.RunModel.Liveness;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.InjectedFault;
@@ -37,13 +38,27 @@ enum RunProgress {
         return run.verdicts.has(Check.REPLICAS) || Instant.now().isAfter(nextStepDeadline);
     }
 
-    /** A run of standalone scripts has ended if all its clients are checked, and no write or fault came later. */
+    /** A run of standalone scripts has ended if all its clients are checked, and no write or failure came later. */
     private static boolean isFullyChecked(RunModel run) {
         long lastCheckUs = run.verdicts.latestTimeUs();
         boolean hasContinued = Stream.concat(
                         run.acks.last().stream(),
                         run.timeline.nodeFaults().stream().map(InjectedFault::at))
                 .anyMatch(timeUs -> timeUs > lastCheckUs);
-        return !hasContinued && !run.lacksDeliveryCheck() && !run.lacksProcessingCheck();
+        boolean hasLostNode = run.nodes.values().stream().anyMatch(node -> hasFailedAfter(node, lastCheckUs));
+        return !hasContinued && !hasLostNode && !run.lacksDeliveryCheck() && !run.lacksProcessingCheck();
+    }
+
+    /** A node can die without a fault event. One that was already down can still alternate between its bad states. */
+    private static boolean hasFailedAfter(StateChanges<Liveness> node, long timeUs) {
+        boolean wasBroken = false;
+        for (StateChanges.Change<Liveness> change : node.inOrder()) {
+            boolean isBroken = change.state() == Liveness.DOWN || change.state() == Liveness.SILENT;
+            if (isBroken && !wasBroken && change.time() > timeUs) {
+                return true;
+            }
+            wasBroken = isBroken;
+        }
+        return false;
     }
 }

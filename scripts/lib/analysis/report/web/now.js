@@ -120,7 +120,8 @@ function liveStatus(run) {
 
   const failure = run.pending?.failures[0];
   if (failure && !isWriting(run)) {
-    return { severity: 'fail', headline: failure, details: [translate('web.pending.others')] };
+    const headline = (failure + ' ' + describeFindings(run.cluster?.overview.headline ?? [])).trim();
+    return { severity: 'fail', headline, details: [translate('web.pending.others')] };
   }
 
   if (controllerId == null && !run.acks) {

@@ -13,7 +13,7 @@ function showClusterFigures() {
   const isControllerDown = controller >= 0 && !isResponsive(run, controller);
   const isMetadataOld = isDisconnected || outdated;
 
-  patch(byId('cluster'), el('dl', { id: 'cluster' }, [
+  fill('cluster', [
     { label: translate('web.cluster.brokers'), ...shareOf(brokersOnline, brokers), isOld: isDisconnected },
     {
       label: translate('web.cluster.controller'),
@@ -29,7 +29,7 @@ function showClusterFigures() {
       isOld: isMetadataOld,
     },
     { label: translate('web.isr.title'), ...shareOf(total.inSync, total.replicas), isOld: isMetadataOld },
-  ].map(clusterFigure)));
+  ].map(clusterFigure));
 }
 
 /** @type {(count: number, all: number) => { value: string, isWrong: boolean }} */

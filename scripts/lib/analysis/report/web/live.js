@@ -115,7 +115,7 @@ function showNew(loaded) {
     run.grewAt = run.hasGrown ? Date.now() : data.runs[i]?.grewAt;
   });
   data = loaded;
-  patch(byId('top'), el('div', { id: 'top' }, ...parsed(loaded.top ?? '')));
+  fill('top', parsed(loaded.top ?? ''));
   storyPlaces().forEach((place, i) => views[i] && place.replaceWith(views[i].places.story));
   prepare();
   assignNodeColours();
@@ -139,29 +139,6 @@ function showNew(loaded) {
 
 /** Returns the elements of the top, which the server has made, with all text escaped. @param {string} html */
 const parsed = html => [...new DOMParser().parseFromString(html, 'text/html').body.childNodes];
-
-/**
- * Makes an element like another one, and leaves alone what is the same in both: what was selected or focused stays so.
- * @param {Element} shown @param {Element} next
- */
-function patch(shown, next) {
-  const isOfScript = shown.hasAttribute('data-now') && next.hasAttribute('data-now')
-    || shown.className === 'story' && next.className === 'story';
-  if (isOfScript || shown.isEqualNode(next)) {
-    return;
-  }
-  const isAlike = shown.children.length > 0 && shown.children.length === next.children.length
-    && shown.childNodes.length === next.childNodes.length
-    && [...shown.children].every((child, i) => child.tagName === next.children[i].tagName);
-  if (!isAlike) {
-    shown.replaceChildren(...next.childNodes);
-  }
-  shown.getAttributeNames().filter(name => !next.hasAttribute(name)).forEach(name => shown.removeAttribute(name));
-  next.getAttributeNames().forEach(name => shown.setAttribute(name, next.getAttribute(name) ?? ''));
-  if (isAlike) {
-    [...next.children].forEach((child, i) => patch(shown.children[i], child));
-  }
-}
 
 /** Draws the percentile curve anew, if it has changed, and not more often than is worth it. */
 function updateCurve() {

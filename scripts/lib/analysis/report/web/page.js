@@ -13,15 +13,50 @@ function inColumns(children) {
 }
 
 /**
- * Replaces what an element holds, unless it says the same: what was selected or focused stays so.
+ * Updates an element's content. The focus stays with its topic or fault, even if that moves to another row.
  * @param {string} id @param {(Node | string | null)[]} children
  */
 function fill(id, children) {
-  const element = byId(id);
-  const next = el('div', {}, children);
-  if (element.dataset.was !== next.textContent) {
-    element.dataset.was = next.textContent;
-    element.replaceChildren(...next.childNodes);
+  const controls = () => [...byId(id).querySelectorAll('a, button, summary')];
+  const focused = controls().find(control => control === document.activeElement);
+  const subject = focused && subjectOf(focused);
+
+  patchChildren(byId(id), el('div', {}, children));
+
+  if (focused && !(focused.isConnected && subjectOf(focused) === subject)) {
+    const moved = /** @type {HTMLElement | undefined} */ (controls().find(control => subjectOf(control) === subject));
+    moved?.focus({ preventScroll: true });
+  }
+}
+
+/** @type {(control: Element) => string} */
+const subjectOf = control => listed([control.textContent, control.getAttribute('data-at')]);
+
+/** Keeps unchanged nodes, so that a selection survives. @type {(shown: Element, next: Element) => void} */
+function patchChildren(shown, next) {
+  const [oldNodes, newNodes] = [[...shown.childNodes], [...next.childNodes]];
+  oldNodes.forEach((node, i) => i < newNodes.length ? patch(node, newNodes[i]) : node.remove());
+  shown.append(...newNodes.slice(oldNodes.length));
+}
+
+/** The server sends these parts of the header empty, because the script fills them in. */
+const PLACEHOLDERS = ['.story', '[data-now]'];
+
+/** Only the reader opens or closes a details element. @type {(shown: ChildNode, next: ChildNode) => void} */
+function patch(shown, next) {
+  if (shown.isEqualNode(next)) {
+    return;
+  }
+
+  const isAlike = shown instanceof Element && next instanceof Element && shown.tagName === next.tagName
+    && PLACEHOLDERS.every(selector => shown.matches(selector) === next.matches(selector));
+  if (!isAlike) {
+    shown.replaceWith(next);
+  } else if (!shown.matches(PLACEHOLDERS.join())) {
+    const obsolete = shown.getAttributeNames().filter(name => name !== 'open' && !next.hasAttribute(name));
+    obsolete.forEach(name => shown.removeAttribute(name));
+    next.getAttributeNames().forEach(name => shown.setAttribute(name, next.getAttribute(name) ?? ''));
+    patchChildren(shown, next);
   }
 }
 
@@ -134,14 +169,19 @@ function addTools() {
   byId('timeline').addEventListener('keydown', keyPressed);
 }
 
-/** Shows in the timeline what a link of the top names. @param {Event} event */
+/** Shows the fault of a clicked link or button in the timeline, with some time around it. @param {Event} event */
 function showIncident(event) {
-  const link = event.target instanceof Element ? event.target.closest('[data-at]') : null;
-  if (link) {
-    event.preventDefault();
-    const at = Number(link.getAttribute('data-at')) - data.runs[runOf(link)].shifted;
-    showFrom(at, at + Number(link.getAttribute('data-seconds')));
+  const link = event.target instanceof Element ? event.target.closest('[data-seconds]') : null;
+  if (!link) {
+    return;
   }
+  event.preventDefault();
+
+  // The times in the tables are already aligned with the other runs, unlike those in the server's header.
+  const at = Number(link.getAttribute('data-at')) - (data.runs[runOf(link)]?.shifted ?? 0);
+  const seconds = Math.max(2, Number(link.getAttribute('data-seconds')));
+  zoom(at - seconds * .15, at + seconds * 1.25);
+  byId('timeline').scrollIntoView();
 }
 
 /** Returns the place of the run that an element of the top is about. @param {Element} element */
@@ -201,7 +241,7 @@ function followWindow() {
 
 byId('plots').hidden = false;
 /** @type {HTMLDetailsElement} */ (byId('more')).open = hasSeveralRuns();
-byId('top').addEventListener('click', showIncident);
+document.body.addEventListener('click', showIncident);
 byId('topics').addEventListener('click', toggleTopic);
 byId('topic-filter').addEventListener('input', showTopics);
 addTools();

@@ -180,22 +180,9 @@ function withoutAck(run, outage) {
 }
 
 /** @param {FaultCost} outage */
-function faultButton(outage) {
-  const onclick = () => showOutage(outage);
-  return el('button', { title: translate('web.outages.show'), onclick }, outage.name);
-}
-
-/** @param {FaultCost} outage */
-function showOutage(outage) {
-  const moments = [outage.firstAck, outage.elected, outage.allAck].filter(t => t != null);
-  showFrom(outage.at, max(moments));
-}
-
-/** Shows a time in the timeline, with some of what was before and after it. @param {number} from @param {number} to */
-function showFrom(from, to) {
-  const width = Math.max(2, to - from);
-  zoom(from - width * .15, from + width * 1.25);
-  byId('timeline').scrollIntoView();
+function faultButton({ name, at, firstAck, elected, allAck }) {
+  const seconds = max([firstAck, elected, allAck].filter(t => t != null), at) - at;
+  return el('button', { 'title': translate('web.outages.show'), 'data-at': at, 'data-seconds': seconds }, name);
 }
 
 const PHASES = ['before', 'quorum', 'elect', 'lead', 'ack', 'open'];

@@ -27,7 +27,7 @@ const PARTITION_STATE_LABELS = {
   'unknown': translate('web.compare.unknown'),
 };
 
-/** Changes only the cells that differ, so that an update doesn't take away the focus or swallow a click. */
+/** The focused topic stays in the table, even if worse topics push it past the limit. */
 function showTopics() {
   const overview = data.runs[0].cluster?.overview;
   byId('topics').hidden = !overview;
@@ -40,15 +40,18 @@ function showTopics() {
   const matches = overview.topics.filter(({ name }) => name.toLowerCase().includes(filter.value.trim().toLowerCase()));
   const unhealthy = matches.filter(({ state }) => !['healthy', 'unknown'].includes(state.name));
   const limit = Math.max(MAX_TOPIC_ROWS, unhealthy.length);
-  const rows = matches.slice(0, limit).flatMap(topicRows);
+  const focusedTopic = document.activeElement?.getAttribute('data-topic');
+  const shown = matches.filter(({ name }, i) => i < limit || name === focusedTopic);
+  const rows = shown.flatMap(topicRows);
   const notes = [
     overview.outdated || data.runs[0].cluster?.expired ? translate('web.topics.last-known') : '',
-    matches.length > limit ? translate('web.topics.limit', limit, matches.length) : '',
+    matches.length > shown.length ? translate('web.topics.limit', shown.length, matches.length) : '',
   ];
-  patch(byId('topic-list'), el('div', { id: 'topic-list' },
+  fill('topic-list', [
     rows.length ? table('topics', numericFrom(TOPIC_HEADS.map(text => [text]), 1), rows) : null,
     el('p', { class: 'warn' }, notes.join(' ').trim()),
-    paragraph(rows.length ? translate('web.topics.method') : translate('web.topics.none'))));
+    paragraph(rows.length ? translate('web.topics.method') : translate('web.topics.none')),
+  ]);
 }
 
 /** @param {Event} event */

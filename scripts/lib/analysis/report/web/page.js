@@ -181,7 +181,9 @@ function showIncident(event) {
   const at = Number(link.getAttribute('data-at')) - (data.runs[runOf(link)]?.shifted ?? 0);
   const seconds = Math.max(2, Number(link.getAttribute('data-seconds')));
   zoom(at - seconds * .15, at + seconds * 1.25);
-  byId('timeline').scrollIntoView();
+
+  // The section starts above the pinned ruler, which would cover the first lanes if they were scrolled to the top.
+  byId('times').scrollIntoView();
 }
 
 /** Returns the place of the run that an element of the top is about. @param {Element} element */

@@ -4,7 +4,6 @@ const CURVE_INTERVAL_MS = 2000;
 
 class Connection {
   constructor() {
-    this.hasEnded = false;
     this.isLoading = false;
     this.hasMissed = false;
     this.lamp = el('span', { class: 'live' });
@@ -16,7 +15,6 @@ class Connection {
     document.addEventListener('visibilitychange', () => this.loadIfSeen());
     setInterval(() => {
       this.show();
-      showClusterFigures();
       showLiveStatus();
     }, 500);
     this.listen();
@@ -27,14 +25,14 @@ class Connection {
     const source = new EventSource('changes');
     source.onmessage = () => {
       heardAt = Date.now();
-      this.hasEnded = false;
+      hasServerStopped = false;
       this.show();
       this.loadIfSeen();
     };
     source.addEventListener('end', event => {
       heardAt = Date.now();
       knownUntil = heardAt;
-      this.hasEnded = true;
+      hasServerStopped = true;
       showNew(JSON.parse(event.data));
       this.show();
     });
@@ -86,8 +84,13 @@ class Connection {
   }
 
   show() {
-    const isLost = this.hasEnded || Date.now() - heardAt > CONNECTION_TIMEOUT_MS;
-    this.lamp.classList.toggle('off', isLost);
+    const isLost = hasLostServer();
+    if (isLost !== this.lamp.classList.contains('off')) {
+      this.lamp.classList.toggle('off', isLost);
+      fillWords();
+      views.forEach(view => view.say(hovered));
+    }
+
     const isOver = !byId('top').querySelector('[data-now]');
     const state = isOver ? translate('web.live.ended') : translate('web.live.label');
     this.text.textContent = isLost ? this.whyLost(isOver) : state;
@@ -99,7 +102,7 @@ class Connection {
     if (isOver) {
       return translate('web.live.open-report');
     }
-    return this.hasEnded
+    return hasServerStopped
       ? translate('web.live.stopped', since)
       : translate('web.live.disconnected', since);
   }

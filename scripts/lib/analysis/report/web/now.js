@@ -38,11 +38,14 @@ function showLiveStatus() {
   }
 }
 
+/** @type {() => boolean} */
+const hasLostServer = () => hasServerStopped || Date.now() - heardAt > CONNECTION_TIMEOUT_MS;
+
 /**
  * Returns true if the page has lost its server, or if the server's watch of the cluster has stopped.
  * @type {(run: Run) => boolean}
  */
-const hasLostContact = run => Date.now() - heardAt > CONNECTION_TIMEOUT_MS || Boolean(run.cluster?.expired);
+const hasLostContact = run => hasLostServer() || Boolean(run.cluster?.expired);
 
 /**
  * Good news counts only while it is current. Bad news stays, with a warning unless it explains the stale data itself.

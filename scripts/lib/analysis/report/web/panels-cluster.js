@@ -200,14 +200,14 @@ const isrPanel = {
   rest(run) {
     const { inSync, replicas } = run.isr;
     const latest = translate('web.isr.count', last(inSync), last(replicas));
-    const latestInWords = run.pending ? translate('web.pending.now', latest) : translate('web.isr.at-end', latest);
+    const current = hasLostContact(run) ? lastKnown(latest) : translate('web.pending.now', latest);
 
     // The total changes when topics are created or deleted, so each count is compared with the total at its own time.
     const missing = replicas.map((all, i) => all - inSync[i]);
     const worst = missing.indexOf(max(missing));
     return [
       missing[worst] ? translate('web.isr.minimum', inSync[worst], replicas[worst]) : translate('web.isr.always'),
-      latestInWords,
+      run.pending ? current : translate('web.isr.at-end', latest),
     ];
   },
 

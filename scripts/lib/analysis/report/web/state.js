@@ -11,6 +11,8 @@ const byId = id => /** @type {HTMLElement} */ (document.getElementById(id));
 let data = JSON.parse(byId('data').textContent);
 /** Live, when the server gave the last sign of life. */
 let heardAt = Date.now();
+/** This is true once the server has announced that it stops. */
+let hasServerStopped = false;
 /** Live, until when the data has what there was: of later times, nobody here knows anything. */
 let knownUntil = performance.timeOrigin;
 /** A timeline for each run. @type {Timeline[]} */

@@ -30,6 +30,9 @@ function table(kind, heads, rows) {
 /** @param {string} text */
 const paragraph = text => el('p', { class: 'none' }, text);
 
+/** @type {(state: string) => string} */
+const lastKnown = state => state + ' (' + translate('web.cluster.last-known') + ')';
+
 // ---- Faults ----
 
 /** The heads of the table of faults, and what explains them. */
@@ -268,11 +271,15 @@ function clusterTable(run) {
     translate('web.column.broker'),
     translate('web.column.quorum-role'), translate('web.column.lag'),
   ];
-  const rows = cluster.nodes.map(node => el('tr', {}, nodeCells(cluster, node).map(([text, mark], i) =>
-    el('td', { 'data-label': heads[i], class: mark || '' }, text))));
+  const isOld = hasLostContact(run);
+  const rows = cluster.nodes.map(node => el('tr', {}, nodeCells(cluster, node).map(([text, mark], i) => {
+    const isOldState = isOld && i > 0 && text !== stateInWords(null);
+    return el('td', { 'data-label': heads[i], class: isOld && mark === 'good' ? null : mark },
+      isOldState ? lastKnown(text) : text);
+  })));
   const since = frozenSince(run);
   return [
-    el('h2', {}, translate('web.status.title')),
+    el('h2', {}, isOld ? translate('web.status.last-known-title') : translate('web.status.title')),
     table('cards nodes', heads, rows),
     el('p', { class: 'of' }, translate('web.status.checked-at', cluster.asOf.slice(11, 19))
       + (since ? ' ' + translate('web.now.frozen', since) : '')

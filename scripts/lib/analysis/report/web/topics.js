@@ -44,7 +44,7 @@ function showTopics() {
   const shown = matches.filter(({ name }, i) => i < limit || name === focusedTopic);
   const rows = shown.flatMap(topicRows);
   const notes = [
-    overview.outdated || data.runs[0].cluster?.expired ? translate('web.topics.last-known') : '',
+    overview.outdated || hasLostContact(data.runs[0]) ? translate('web.topics.last-known') : '',
     matches.length > shown.length ? translate('web.topics.limit', shown.length, matches.length) : '',
   ];
   fill('topic-list', [
@@ -64,6 +64,10 @@ function toggleTopic(event) {
     showTopics();
   }
 }
+
+/** @type {(state: PartitionState) => string} */
+const labelOfState = ({ name }) =>
+  hasLostContact(data.runs[0]) ? lastKnown(PARTITION_STATE_LABELS[name]) : PARTITION_STATE_LABELS[name];
 
 /**
  * @param {PartitionState} state
@@ -90,7 +94,7 @@ function topicRows({ name, state, replicationFactors, minIsr, outOfSync, partiti
     [num(outOfSync), outOfSync ? 'bad' : ''],
     [ifKnown(totalOf(partitions.map(({ records }) => records)), num)],
     [ifKnown(totalOf(partitions.map(({ bytes }) => bytes)), formatBytes)],
-    [PARTITION_STATE_LABELS[state.name], toneOfState(state)],
+    [labelOfState(state), toneOfState(state)],
   ];
 
   return [
@@ -118,7 +122,7 @@ function partitionRow(partition) {
     el('td', {}, adding.length ? translate('web.topics.adding', assigned, adding.join(', ')) : assigned),
     el('td', { class: state.name === 'healthy' ? null : 'bad' }, inSync.join(', ') || none),
     el('td', {}, ifKnown(records, num)),
-    el('td', { class: toneOfState(state) }, PARTITION_STATE_LABELS[state.name]));
+    el('td', { class: toneOfState(state) }, labelOfState(state)));
 }
 
 /**

@@ -127,9 +127,8 @@ function showNew(loaded) {
     return;
   }
   fillWords();
-  if (followedSeconds) {
-    const end = whole()[1];
-    span = [Math.max(0, end - followedSeconds), end];
+  if (isFollowing) {
+    span = lastMinute();
   } else if (showedUsual) {
     span = opening();
   } else if (showedAll) {

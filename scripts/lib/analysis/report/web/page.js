@@ -1,8 +1,5 @@
 // The page: what is where on it, and what happens when it is resized, printed, or its theme changes.
 
-/** Live, how many seconds up to now are shown, or 0 for what was chosen. */
-let followedSeconds = 0;
-
 const hasSeveralRuns = () => data.runs.length > 1;
 
 /** Returns a grid with a column for each run. @param {HTMLElement[]} children */
@@ -152,14 +149,11 @@ function addTools() {
   /** @type {(text: string, label: string, onclick: () => void) => HTMLElement} */
   const button = (text, label, onclick) => el('button', { 'aria-label': label, title: label, onclick }, text);
   const follow = button(translate('web.zoom.last-minute'), translate('web.zoom.follow'), () => {
-    followedSeconds = 60;
-    showNewest();
+    zoom(...lastMinute());
+    isFollowing = true;
   });
   byId('tools').append(
-    button(translate('web.zoom.whole-run'), translate('web.zoom.show-whole-run'), () => {
-      followedSeconds = 0;
-      zoom(...whole());
-    }),
+    button(translate('web.zoom.whole-run'), translate('web.zoom.show-whole-run'), () => zoom(...whole())),
     button(MINUS, translate('web.zoom.out'), () => magnify(2)),
     button('+', translate('web.zoom.in'), () => magnify(.5)),
     button('\u2190', translate('web.zoom.earlier'), () => move(-.4)),
@@ -188,11 +182,6 @@ function showIncident(event) {
 
 /** Returns the place of the run that an element of the top is about. @param {Element} element */
 const runOf = element => [...byId('top').querySelectorAll('.head')].findIndex(head => head.contains(element));
-
-function showNewest() {
-  const end = whole()[1];
-  zoom(end - followedSeconds, end);
-}
 
 /** What is folded is printed as well, and folded again. @param {boolean} isPrinted */
 function unfold(isPrinted) {

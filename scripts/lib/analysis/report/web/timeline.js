@@ -309,8 +309,20 @@ function lastOfInterest(run) {
   return Math.min(run.end, max([...clients.map(t => t ?? 0), ...repairs], run.begin));
 }
 
+const FOLLOWED_SECONDS = 60;
+
+/** This is true from a click on "Last minute" until the next zoom or move. */
+let isFollowing = false;
+
+/** @type {() => Span} */
+function lastMinute() {
+  const end = max(data.runs.map(run => run.end));
+  return within(...whole(), end - FOLLOWED_SECONDS, end);
+}
+
 /** Shows a span of time, within the whole and not shorter than can be seen. @param {number} from @param {number} to */
 function zoom(from, to) {
+  isFollowing = false;
   span = within(...whole(), ...longEnough(from, to));
   views.forEach(view => view.scale());
   sayWhere();

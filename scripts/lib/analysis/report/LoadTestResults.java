@@ -72,7 +72,7 @@ final class LoadTestResults {
                 translator.decimal(summary.number("p99Ms"), 0));
 
         if (Boolean.TRUE.equals(summary.value("steady"))) {
-            figures += translator.translate("load-test.steady");
+            figures += translator.translate("web.load.steady");
         }
 
         long failed = Math.round(summary.number("failed"));

@@ -112,7 +112,7 @@ function clientFigures(run) {
 }
 
 /**
- * @param {Run['summaries'][0]} summary
+ * @param {LoadSummary} summary
  * @returns {Figure[]}
  */
 function loadFigures(summary) {

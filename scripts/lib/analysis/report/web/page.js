@@ -87,7 +87,7 @@ function hideWithoutContent() {
   const panels = Object.values(PANELS).filter(panel => !panel.where);
   byId('more').hidden = !runs.some(run => hasFaults(run) || figures(run).length);
   byId('times').hidden = !runs.some(run => panels.some(panel => panel.has(run)));
-  byId('latency').hidden = !runs.some(run => run.summaries.length || Object.keys(run.curves).length);
+  byId('latency').hidden = !byId('tables').hasChildNodes();
 }
 
 /** @param {Run} run */

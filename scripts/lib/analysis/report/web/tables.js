@@ -230,17 +230,33 @@ const LATENCY_HEADS = [
   translate('web.column.maximum'),
 ];
 
-/** @param {Run} run */
+/** A latency log merges all load tests. Without one, each summary gets its own rows. @param {Run} run */
 function latencyTable(run) {
-  const curves = Object.entries(run.curves);
-  if (!run.summaries.length && !curves.length) {
-    return null;
-  }
-  const rows = curves.map(([tag, { n, p50, p95, p99, p999, max }]) => {
-    const title = Object.hasOwn(CURVES, tag) ? CURVES[tag].title : tag;
-    return cardRow(LATENCY_HEADS, 1, [title, num(n), ...[p50, p95, p99, p999, max].map(ms)]);
+  const hasLog = Object.keys(run.curves).some(tag => tag !== 'acknowledgements');
+  const curveRows = Object.entries(run.curves).map(([tag, { n, p50, p95, p99, p999, max }]) =>
+    latencyRow(Object.hasOwn(CURVES, tag) ? CURVES[tag].title : tag, n, [p50, p95, p99, p999, max]));
+  const rows = [...hasLog ? [] : run.summaries.flatMap(summaryRows), ...curveRows];
+  return rows.length ? table('cards', numericFrom(LATENCY_HEADS.map(text => [text]), 1), rows) : null;
+}
+
+/** @type {(title: string, count: number | undefined, latenciesMs: (number | undefined)[]) => HTMLElement} */
+const latencyRow = (title, count, latenciesMs) =>
+  cardRow(LATENCY_HEADS, 1, [title, num(count), ...latenciesMs.map(ms)]);
+
+/** @type {(summary: LoadSummary, index: number, all: LoadSummary[]) => HTMLElement[]} */
+function summaryRows(summary, index, all) {
+  const tests = all.filter(({ steady }) => !steady);
+  const testNumber = all.slice(0, index + 1).filter(({ steady }) => !steady).length;
+  const remarks = (tests.length > 1 ? ', ' + translate('web.load.part', testNumber) : '')
+    + (summary.steady ? translate('web.load.steady') : '');
+
+  const counts = { service: summary.records, response: summary.records, e2e: summary.read, commit: summary.commits };
+  return Object.entries(counts).flatMap(([tag, count]) => {
+    const latenciesMs = ['P50Ms', 'P95Ms', 'P99Ms', 'P999Ms', 'MaxMs']
+      .map(field => summary[tag === 'service' ? field[0].toLowerCase() + field.slice(1) : tag + field]);
+    const isMeasured = count !== 0 && latenciesMs.every(Number.isFinite);
+    return isMeasured ? [latencyRow(CURVES[tag].title + remarks, count, latenciesMs)] : [];
   });
-  return table('cards', numericFrom(LATENCY_HEADS.map(text => [text]), 1), rows);
 }
 
 /** @param {Run} run */

@@ -98,7 +98,7 @@ interface Run {
   cluster: ClusterState | null;
 
   windows: LoadWindows;
-  summaries: { recordsPerSec?: number, p99Ms?: number }[];
+  summaries: LoadSummary[];
   /** Latencies by percentile, by the tag of their log. */
   curves: Record<string, Curve>;
 
@@ -221,6 +221,9 @@ interface WaitPhase {
   time: string;
   x: Span;
 }
+
+/** The fields of a perf-summary event, which docs/reference/events.md lists. */
+type LoadSummary = Record<string, number | undefined> & { steady?: boolean };
 
 interface LoadWindows {
   x: number[];

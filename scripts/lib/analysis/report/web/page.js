@@ -2,6 +2,9 @@
 
 const hasSeveralRuns = () => data.runs.length > 1;
 
+/** @type {(run: Run, text: string) => string} */
+const aboutRun = (run, text) => hasSeveralRuns() ? run.name + ': ' + text : text;
+
 /** Returns a grid with a column for each run. @param {HTMLElement[]} children */
 function inColumns(children) {
   const grid = el('div', { class: 'columns' }, children);
@@ -60,9 +63,6 @@ function patch(shown, next) {
 // ---- Words ----
 
 function fillWords() {
-  const several = hasSeveralRuns();
-  /** @param {Run} run */
-  const nameOf = run => several ? ': ' + run.name : '';
   showClusterFigures();
   showLiveStatus();
   showTopics();
@@ -70,16 +70,18 @@ function fillWords() {
   const isPending = data.runs.some(run => run.pending);
   fill('figures', [
     isPending ? paragraph(translate('web.pending.metrics')) : null,
-    several ? differences(data.runs) : figureList(data.runs[0]),
+    hasSeveralRuns() ? differences(data.runs) : figureList(data.runs[0]),
   ]);
-  fill('faults', data.runs.filter(hasFaults).flatMap(run =>
-    [el('h2', {}, translate('web.page.fault-impact') + nameOf(run)), faultTable(run)]));
-  fill('tables', data.runs.flatMap(run => [several ? el('h2', {}, run.name) : null, latencyTable(run)]));
-  fill('errors', data.runs.flatMap(errorTable));
+  fill('faults', withHeading(translate('web.page.fault-impact'), data.runs.filter(hasFaults).map(faultTable)));
+  fill('tables', data.runs.map(latencyTable));
+  fill('errors', withHeading(translate('web.metric.send-errors'), data.runs.flatMap(errorTable)));
   hideWithoutContent();
   const explained = byId('times').hidden ? null : el('p', {}, legend());
   fill('foot', [...data.runs.map(run => el('p', {}, sourceOf(run))), explained]);
 }
+
+/** @type {(title: string, parts: (HTMLElement | null)[]) => (HTMLElement | null)[]} */
+const withHeading = (title, parts) => parts.length ? [el('h2', {}, title), ...parts] : [];
 
 /** Leaves out the parts of the page that have nothing to show, as those of a run that has just begun. */
 function hideWithoutContent() {
@@ -108,7 +110,7 @@ function sourceOf(run) {
     ...run.summed,
     unknown ? translate('web.footer.unknown-events', unknown) : '',
   ];
-  return (hasSeveralRuns() ? run.name + ': ' : '') + sentences.filter(Boolean).join(' ');
+  return aboutRun(run, sentences.filter(Boolean).join(' '));
 }
 
 function legend() {

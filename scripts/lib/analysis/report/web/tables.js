@@ -18,13 +18,15 @@ const CURVES = {
 /**
  * Makes a table; a head is a text, or a text, a class and an explanation.
  * @param {string} kind @param {(string | string[])[]} heads @param {HTMLElement[]} rows
+ * @param {Run} [run] the run that a comparison names in the caption
  */
-function table(kind, heads, rows) {
+function table(kind, heads, rows, run) {
   const head = heads.map(entry => {
     const [text, mark, title] = [entry].flat();
     return el('th', { scope: 'col', class: mark, title }, text);
   });
-  return el('table', { class: kind }, el('thead', {}, el('tr', {}, head)), el('tbody', {}, rows));
+  const caption = run && hasSeveralRuns() ? el('caption', {}, run.name) : null;
+  return el('table', { class: kind }, caption, el('thead', {}, el('tr', {}, head)), el('tbody', {}, rows));
 }
 
 /** @param {string} text */
@@ -60,7 +62,7 @@ function faultTable(run) {
   const rows = outages.slice(0, MOST_ROWS).map(outage => faultRow(run, outage));
   const isCut = outages.length > rows.length;
   return el('div', {},
-    table('cards faults', FAULT_HEADS.map(([text, title]) => [text, '', title]), rows),
+    table('cards faults', FAULT_HEADS.map(([text, title]) => [text, '', title]), rows, run),
     phaseTable(run),
     isCut
       ? paragraph(translate('web.outages.limit', rows.length, outages.length))
@@ -77,7 +79,7 @@ function memberFaults(run) {
     ? translate('web.outages.member-killed', member, timeOfDay(run, t))
     : translate('web.outages.member-paused', member, timeOfDay(run, t)));
   const more = run.memberFaults.length > MOST_ROWS ? ', \u2026' : '';
-  return paragraph(translate('web.outages.member-faults', faults.join(', ') + more));
+  return paragraph(aboutRun(run, translate('web.outages.member-faults', faults.join(', ') + more)));
 }
 
 /** @param {Run} run @param {FaultCost} outage */
@@ -211,7 +213,7 @@ function phaseTable(run) {
     ...PHASES.map(phase => ms(gap[phase + 'Ms'])),
     ms(gap.ms),
   ])] : []);
-  return rows.length ? table('cards phases', numericFrom(PHASE_HEADS, 2), rows.slice(0, MOST_ROWS)) : null;
+  return rows.length ? table('cards phases', numericFrom(PHASE_HEADS, 2), rows.slice(0, MOST_ROWS), run) : null;
 }
 
 // ---- Tables of figures: from some column on, cells are right-aligned ----
@@ -236,7 +238,7 @@ function latencyTable(run) {
   const curveRows = Object.entries(run.curves).map(([tag, { n, p50, p95, p99, p999, max }]) =>
     latencyRow(Object.hasOwn(CURVES, tag) ? CURVES[tag].title : tag, n, [p50, p95, p99, p999, max]));
   const rows = [...hasLog ? [] : run.summaries.flatMap(summaryRows), ...curveRows];
-  return rows.length ? table('cards', numericFrom(LATENCY_HEADS.map(text => [text]), 1), rows) : null;
+  return rows.length ? table('cards', numericFrom(LATENCY_HEADS.map(text => [text]), 1), rows, run) : null;
 }
 
 /** @type {(title: string, count: number | undefined, latenciesMs: (number | undefined)[]) => HTMLElement} */
@@ -261,16 +263,10 @@ function summaryRows(summary, index, all) {
 
 /** @param {Run} run */
 function errorTable(run) {
-  if (!run.errors.length) {
-    return [];
-  }
+  const heads = [translate('web.column.error'), translate('web.column.first-seen'), translate('web.column.count')];
   const rows = run.errors.map(({ error, first, n }) =>
     el('tr', {}, [error, rel(first, .5), num(n)].map(text => el('td', {}, text))));
-  return [
-    el('h2', {}, translate('web.metric.send-errors')),
-    table('errors',
-      [translate('web.column.error'), translate('web.column.first-seen'), translate('web.column.count')], rows),
-  ];
+  return rows.length ? [table('errors', heads, rows, run)] : [];
 }
 
 // ---- The nodes of a live cluster ----

@@ -65,7 +65,8 @@ class Timeline {
     const box = el('div', {});
     const key = el('div', { class: 'key' });
     const name = typeof panel.title === 'string' ? panel.title : panel.title(this.run);
-    const title = el('h3', {}, name, panel.unit ? el('small', {}, panel.unit(this.run)) : null);
+    const runName = hasSeveralRuns() ? el('small', { class: 'run' }, this.run.name) : null;
+    const title = el('h3', {}, name, panel.unit ? el('small', {}, panel.unit(this.run)) : null, runName);
     const section = el('section', { class: 'panel', 'data-kind': kind }, el('header', {}, title, out), box, key);
     (panel.where ? this.places[panel.where] : this.root).append(section);
     return { kind, panel, section, out, key, u: new uPlot(this.options(panel), panel.data(this.run), box) };

@@ -14,6 +14,15 @@ function withHeads(partitions, nameOf) {
   });
 }
 
+/**
+ * Returns a name and ever shorter forms of it. They lose the middle, because topics often differ only at one end.
+ * @type {(name: string) => string[]}
+ */
+const abbreviations = name => Array.from({ length: name.length }, (none, omitted) => {
+  const kept = name.length - omitted;
+  return omitted ? name.slice(0, Math.floor(kept / 2)) + '\u2026' + name.slice(-Math.ceil(kept / 2)) : name;
+});
+
 /** @param {Run} run */
 function ledRowsOf(run) {
   run.rows = run.rows || withHeads(run.partitions, partition => partition.topic);
@@ -51,7 +60,7 @@ const panelOfRows = (rowsOf, drawPartition) => ({
     rows.forEach((row, i) => {
       const y = pen.y(rows.length - 1 - i);
       if (typeof row === 'string') {
-        pen.text(row, { from: span[0], to: span[1], y }, C.soft);
+        pen.firstText(abbreviations(row), { from: span[0], to: span[1], y }, C.soft, 5);
       } else {
         drawPartition(pen, run, row, y, half);
       }

@@ -76,7 +76,9 @@ public final class ReportTranslator {
     }
 
     /** Formats a duration in suitable units, such as "0.59 s", "25.7 s" or "1 min 29 s". */
-    String duration(double seconds) {
+    String duration(double exactSeconds) {
+        // A sum of phases and the length of their stall can differ in the last bit, which must not change the result.
+        double seconds = Math.round(exactSeconds * 1000) / 1000.0;
         if (seconds < ROUNDS_TO_ONE_SECOND) {
             return translate("web.format.seconds", String.format(locale, "%.2f", seconds));
         }

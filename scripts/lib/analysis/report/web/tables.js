@@ -210,8 +210,8 @@ function phaseTable(run) {
   const rows = run.outages.flatMap(({ name, gap }) => gap ? [cardRow(PHASE_HEADS.map(([text]) => text), 2, [
     name,
     gap.partition < 0 ? NO_VALUE : gap.topic + '-' + gap.partition,
-    ...PHASES.map(phase => ms(gap[phase + 'Ms'])),
-    ms(gap.ms),
+    ...PHASES.map(phase => gap[phase + 'Ms']).map(millis => millis == null ? NO_VALUE : dur(millis / 1000)),
+    dur(gap.ms / 1000),
   ])] : []);
   return rows.length ? table('cards phases', numericFrom(PHASE_HEADS, 2), rows.slice(0, MOST_ROWS), run) : null;
 }

@@ -34,22 +34,21 @@ const timeOfDay = (run, t) => clock(run, t).slice(0, 8);
 /** @param {number} n */
 const twoDigits = n => String(n).padStart(2, '0');
 
-const isLong = () => span[1] - span[0] > 7200;
+/** This doesn't depend on the zoom, so that all times on the page have one format. */
+const isLong = () => data.runs.some(run => run.end - run.begin >= 3600);
 
 /**
- * Writes a time of the axis as minutes and seconds, as exactly as its step needs it; over hours without seconds.
+ * Writes a time of the axis as minutes and seconds, as exactly as its step needs it; in a long run, with hours.
  * @param {number} t @param {number} [step]
  */
 function rel(t, step = 1) {
   const sign = t < -1e-9 ? MINUS : '';
-  if (step >= 60 && isLong()) {
-    const minutes = Math.round(Math.abs(t) / 60);
-    return sign + translate('web.format.hours-only', Math.floor(minutes / 60) + ':' + twoDigits(minutes % 60));
-  }
   const decimals = decimalsFor(step);
   const size = Number(Math.abs(t).toFixed(decimals)); // before it is divided: 59.9 s are 1:00
   const seconds = (size % 60).toFixed(decimals);
-  return sign + Math.floor(size / 60) + ':' + decimal(size % 60 < 10 ? '0' + seconds : seconds);
+  const minutes = Math.floor(size / 60);
+  const leading = isLong() ? Math.floor(minutes / 60) + ':' + twoDigits(minutes % 60) : minutes;
+  return sign + leading + ':' + decimal(size % 60 < 10 ? '0' + seconds : seconds);
 }
 
 /** @param {number} step */

@@ -336,12 +336,8 @@ const LINKED = /^#t=(-?[\d:.]+)-(-?[\d:.]+)$/;
 const LINK_DELAY_MS = 300;
 let linkTimer = 0;
 
-/** Writes seconds as minutes and seconds, for a link. @param {number} t */
-function asLink(t) {
-  const tenths = Math.round(Math.abs(t) * 10);
-  const seconds = (tenths % 600) / 10;
-  return (t < 0 ? '-' : '') + Math.floor(tenths / 600) + ':' + (seconds < 10 ? '0' : '') + seconds;
-}
+/** A link has the format of the axis, but is the same in every language. @param {number} t */
+const asLink = t => rel(t, .1).replace(MINUS, '-').replace(DECIMAL_POINT, '.').replace(/\.0$/, '');
 
 /** Returns the seconds of a time in a link, such as 3:26. @param {string} time */
 function linkedTime(time) {
@@ -403,7 +399,7 @@ function sayWhere() {
   if (hovered == null) {
     const [from, to] = span.map(t => rel(t));
     where.textContent = isLong()
-      ? translate('web.zoom.showing', from, to)
+      ? translate('web.zoom.showing-hours', from, to)
       : translate('web.zoom.showing-minutes', from, to);
   } else {
     const [run] = data.runs;

@@ -103,7 +103,7 @@ function ms(millis) {
 }
 
 /**
- * Formats seconds in suitable units. Each threshold is the smallest value that rounds up to the next format.
+ * Formats seconds exactly as ReportTranslator.duration does, which explains the rounding.
  * @param {number | null} [seconds]
  * @returns {string}
  */
@@ -111,11 +111,15 @@ function dur(seconds) {
   if (seconds == null) {
     return NO_VALUE;
   }
-  if (seconds < 59.95) {
-    return translate('web.format.seconds', decimal(seconds.toFixed(seconds < 9.995 ? 2 : 1)));
+
+  const millis = Math.round(seconds * 1000);
+  if (millis < 59950) {
+    const decimals = millis < 995 ? 2 : 1;
+    const rounded = Math.round(millis / 10 ** (3 - decimals)) / 10 ** decimals;
+    return translate('web.format.seconds', decimal(rounded.toFixed(decimals)));
   }
 
-  const roundedSeconds = Math.round(seconds);
+  const roundedSeconds = Math.round(millis / 1000);
   const minutes = Math.floor(roundedSeconds / 60);
   if (minutes < 60) {
     return translate('web.format.minutes', minutes, roundedSeconds % 60);

@@ -128,13 +128,13 @@ class BrowserTest {
             }
         }
         assertEquals(
-                "147 processed \u00b7 longest stall 4.00 s \u00b7 2 rebalances (longest 3.00 s)", said("processed"));
+                "147 processed \u00b7 longest stall 4.0 s \u00b7 2 rebalances (longest 3.0 s)", said("processed"));
         hover("processed", 9.2);
         assertEquals("140 in this second", said("processed"));
         assertEquals("m-1 owns 0 \u00b7 m-2 owns 1 \u00b7 no partition stalled", said("owners"));
         hover("owners", 11);
         assertEquals("m-2 owns 1 \u00b7 1 unassigned \u00b7 1 stalled (critical_data-0)", said("owners"));
-        assertEquals("0 in this second \u00b7 3.00 s rebalance starting at 12:00:10.000", said("processed"));
+        assertEquals("0 in this second \u00b7 3.0 s rebalance starting at 12:00:10.000", said("processed"));
     }
 
     @Test
@@ -144,7 +144,7 @@ class BrowserTest {
         for (String panel : PANELS) assertTrue(drawn(panel) > 800, panel + " is empty: " + drawn(panel) + " pixels");
         assertTrue(browser.number("return curvePlot.data[0].length") > 20, "percentiles");
         String faults = browser.text(".faults tbody");
-        for (String s : List.of("kill node 1", "12:00:10.000", "+2.00 s", "+5.50 s", "+5.55 s", "+10.0 s", "+12.0 s"))
+        for (String s : List.of("kill node 1", "12:00:10.000", "+2.0 s", "+5.5 s", "+5.6 s", "+10.0 s", "+12.0 s"))
             assertTrue(faults.contains(s), s + " in " + faults);
         assertTrue(browser.text(".phases tbody").contains("5.7 s"), browser.text(".phases tbody"));
     }
@@ -160,7 +160,7 @@ class BrowserTest {
         for (int width : new int[] {1440, 900, 390}) {
             show(apart, width, false);
             String phases = browser.text(".phases tbody");
-            for (String s : List.of("kill node 1", "critical_data-1", "2 s", "5.7 s"))
+            for (String s : List.of("kill node 1", "critical_data-1", "2.0 s", "5.7 s"))
                 assertTrue(phases.contains(s), s + " in " + phases);
             assertEquals(width, browser.number("return document.documentElement.scrollWidth"));
         }
@@ -181,7 +181,7 @@ class BrowserTest {
         assertEquals("4 of 6 \u00b7 2 of 2 partitions under-replicated \u00b7 0 offline", said("isr"));
         assertEquals("controller 2, epoch 4 \u00b7 node 1 down", said("nodes"));
         assertEquals(
-                "0 in this second \u00b7 2.6 s first acknowledgement \u00b7 5.65 s write stall starting at"
+                "0 in this second \u00b7 2.6 s first acknowledgement \u00b7 5.7 s write stall starting at"
                         + " 12:00:09.850",
                 said("rate"));
         assertTrue(said("parts").contains("2 stalled (critical_data-0, critical_data-1)"), said("parts"));
@@ -386,7 +386,7 @@ class BrowserTest {
                 folder.resolve("both.html").toString());
         assertEquals(0, both.code(), both.toString());
         show(folder.resolve("both.html"), 1440, false);
-        assertTrue(browser.text(".differences").contains("+2.00 s (+100%)"), browser.text(".differences"));
+        assertTrue(browser.text(".differences").contains("+2.0 s (+100%)"), browser.text(".differences"));
         List<?> tops = (List<?>) browser.js("return [...document.querySelectorAll('[data-kind=isr]')].map(e =>"
                 + " e.getBoundingClientRect()).map(r => [r.x, r.y])");
         assertTrue(

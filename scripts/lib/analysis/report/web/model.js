@@ -52,6 +52,21 @@ function brokenTimes(run, id) {
 const isBrokenAt = (run, id, t) => [DOWN, SILENT].includes(last(nodeStates(run, id).filter(([at]) => at <= t))?.[1]);
 
 /**
+ * Returns the parts of a controller's term in which its node worked. A watcher reports the end of a term late. A paused
+ * node can resume its term, but a restarted one needs a new election.
+ * @type {(run: Run, term: number) => Span[]}
+ */
+function activeTimes(run, term) {
+  const id = run.controller.node[term];
+  const [from, to] = [run.controller.x[term], run.controller.x[term + 1] ?? run.end];
+  return without(brokenTimes(run, id), from, Math.min(to, deathAfter(run, id, from)));
+}
+
+/** @type {(run: Run, id: number, from: number) => number} */
+const deathAfter = (run, id, from) =>
+  nodeStates(run, id).find(([t, state]) => state === DOWN && t >= from)?.[0] ?? Infinity;
+
+/**
  * Returns the times without a quorum, in which the metadata stays as it was when they began.
  * @type {(run: Run) => Span[]}
  */

@@ -35,7 +35,7 @@ const nodesPanel = {
       if (row < 0) {
         drawNoController(pen, from, to, rows);
       } else {
-        drawController(pen, run, k, [from, to], rows);
+        drawController(pen, run, k, rows);
       }
     });
   },
@@ -55,8 +55,9 @@ const nodesPanel = {
     }
 
     // Only the lab watches the controller from before its first fault until its end.
-    const mayHaveMissed = run.faults?.length > 0 && !run.phases.length;
-    return mayHaveMissed || run.controller.node.includes(NO_LEADER)
+    const mayHaveMissed = run.faults.length > 0 && !run.phases.length;
+    const hasDied = deathAfter(run, active[0], run.controller.x[0]) <= run.end;
+    return mayHaveMissed || hasDied || run.controller.node.includes(NO_LEADER)
       ? [translate('web.nodes.only-controller', active[0])]
       : [translate('web.nodes.same-controller', active[0])];
   },
@@ -111,18 +112,19 @@ function drawNoController(pen, from, to, rows) {
   pen.text(translate('web.nodes.no-controller'), { from, to, y: top - 6 * pen.px }, C.bad, 2);
 }
 
-/** @param {Pen} pen @param {Run} run @param {number} k @param {Span} span @param {NodeRows} rows */
-function drawController(pen, run, k, [from, to], rows) {
-  const { node, epoch } = run.controller;
+/** @param {Pen} pen @param {Run} run @param {number} k @param {NodeRows} rows */
+function drawController(pen, run, k, rows) {
+  const { x, node, epoch } = run.controller;
   const y = rows.y(rows.ids.indexOf(node[k]));
-  pen.path([[from, y], [to, y]], C.ink, 3);
   const previous = k ? rows.ids.indexOf(node[k - 1]) : -1;
-  if (previous >= 0) {
-    pen.path([[from, rows.y(previous)], [from, y]], C.ink, 3);
+  if (previous >= 0 && last(activeTimes(run, k - 1))?.[1] === x[k]) {
+    pen.path([[x[k], rows.y(previous)], [x[k], y]], C.ink, 3);
   }
-  if (epoch[k] >= 0) {
-    const place = { from, to, y: y - rows.half - 1 };
-    pen.firstText([translate('web.nodes.epoch', String(epoch[k])), '' + epoch[k]], place, C.ink, 3);
+
+  const labels = epoch[k] >= 0 ? [translate('web.nodes.epoch', String(epoch[k])), '' + epoch[k]] : [];
+  for (const [from, to] of activeTimes(run, k)) {
+    pen.path([[from, y], [to, y]], C.ink, 3);
+    pen.firstText(labels, { from, to, y: y - rows.half - 1 }, C.ink, 3);
   }
 }
 
@@ -135,7 +137,8 @@ function controllerAt(run, t) {
   if (node < 0) {
     return translate('web.nodes.no-controller');
   }
-  return isBrokenAt(run, node, t)
+  const termStart = holds(run.controller, 'x', t) ?? 0;
+  return isBrokenAt(run, node, t) || deathAfter(run, node, termStart) <= t
     ? translate('web.nodes.last-controller', node)
     : translate('web.nodes.controller', node, String(holds(run.controller, 'epoch', t)));
 }

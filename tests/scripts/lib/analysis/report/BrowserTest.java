@@ -433,7 +433,8 @@ class BrowserTest {
     @Test
     void aControllerThatWasAwayWasNotThereAllTheTime() throws Exception {
         show(page, 1440, false);
-        String rest = "return nodesPanel.rest({controller: {node: arguments[0]}})[0]";
+        String rest = "return nodesPanel.rest({controller: {x: [0], node: arguments[0]}, end: 1,"
+                + " nodes: {}, faults: [], restored: [], phases: []})[0]";
         assertEquals("node 1 was the controller throughout", browser.js(rest, List.of(1)));
         assertEquals("node 1 was the only active controller observed", browser.js(rest, List.of(1, -1, 1)));
     }

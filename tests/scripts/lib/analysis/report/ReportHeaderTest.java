@@ -431,9 +431,9 @@ class ReportHeaderTest {
                 .toList();
 
         assertEquals(
-                3 * NODE_COLOURS,
+                2 * NODE_COLOURS,
                 lightness.size(),
-                "twelve node colours in each of the light, dark and print palettes");
+                "twelve node colours in both the light and the dark palette");
 
         for (int i = 1; i < lightness.size(); i++) {
             int difference = Math.abs(lightness.get(i) - lightness.get(i - 1));

@@ -4,7 +4,7 @@
 function showClusterFigures() {
   const run = data.runs[0];
   if (!run.cluster) {
-    byId('cluster').replaceChildren();
+    fill('cluster', []);
     return;
   }
 

@@ -152,10 +152,8 @@ function updateCurve() {
   }
   dataset.was = now;
   dataset.at = String(Date.now());
-  if (curvePlot) {
-    curvePlot.destroy();
-    curvePlot = null;
-  }
+  curvePlot?.destroy();
+  curvePlot = null;
   drawCurve();
 }
 

@@ -71,19 +71,8 @@ const deathAfter = (run, id, from) =>
  * @type {(run: Run) => Span[]}
  */
 function frozenTimes({ isr, end }) {
-  /** @type {Span[]} */
-  const times = [];
-  intervals(isr.x, end).forEach(([from, to], i) => {
-    if (isr.frozen[i] < 0) {
-      return;
-    }
-    if (i && isr.frozen[i - 1] >= 0) {
-      last(times)[1] = to;
-    } else {
-      times.push([Math.min(from, isr.frozen[i]), to]);
-    }
-  });
-  return times;
+  return joinedSpans(intervals(isr.x, end).flatMap(([from, to], i) =>
+    isr.frozen[i] < 0 ? [] : [[Math.min(from, isr.frozen[i]), to]]));
 }
 
 /** Says of when the metadata is that is frozen at a time, or null. @param {Run} run @param {number} t */

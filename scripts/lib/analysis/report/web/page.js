@@ -186,32 +186,26 @@ function showIncident(event) {
 const runOf = element => [...byId('top').querySelectorAll('.head')].findIndex(head => head.contains(element));
 
 /** What is folded is printed as well, and folded again. @param {boolean} isPrinted */
-function unfold(isPrinted) {
+function layOutForPrint(isPrinted) {
   const more = /** @type {HTMLDetailsElement} */ (byId('more'));
   if (isPrinted) {
     more.dataset.was = String(more.open);
   }
   more.open = isPrinted || more.dataset.was === 'true';
-}
 
-/** @param {boolean} isPrinted */
-function layOutForPrint(isPrinted) {
   isPrinting = isPrinted;
-  unfold(isPrinted);
   resize();
 }
 
 function resize() {
   views.forEach(view => view.resize());
-  resizeCurve();
+  curvePlot?.setSize({ width: curveWidth(), height: CURVE_HEIGHT });
 }
 
 function redraw() {
   readColours();
   views.forEach(view => view.redraw());
-  if (curvePlot) {
-    curvePlot.redraw(true, true);
-  }
+  curvePlot?.redraw(true, true);
 }
 
 function followWindow() {

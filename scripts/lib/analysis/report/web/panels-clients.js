@@ -13,20 +13,8 @@ const BURST_AXIS = {
   filter: (plot, splits) => splits,
 };
 
-/**
- * Returns how a panel shows what bins count per second, in all runs alike.
- * @type {(binsOf: (run: Run) => Bins) => Pick<Panel, 'unit' | 'scale' | 'axis' | 'data' | 'y'>}
- */
-function perSecond(binsOf) {
-  const isBursting = () => data.runs.some(run => hasBurst(binsOf(run)));
-  return {
-    unit: () => isBursting() ? translate('web.writes.log-rate') : translate('web.writes.rate'),
-    scale: () => isBursting() ? ASINH : LINEAR,
-    axis: () => isBursting() ? BURST_AXIS : {},
-    data: run => dense(binsOf(run)),
-    y: run => [0, max(binsOf(run).n) / binsOf(run).width * (isBursting() ? 2.2 : 1.25)],
-  };
-}
+/** All runs share one scale. */
+const isBursting = () => data.runs.some(run => hasBurst(run.processed));
 
 /** @param {Bins} bins @param {number} t */
 function countAt(bins, t) {
@@ -52,7 +40,7 @@ const drawable = list => list.map(us => Math.max(us, 1) / 1000);
 const latencyPanel = {
   title: translate('web.writes.latency-title'),
   unit: () => translate('web.latency.log-scale'),
-  hasGaps: true,
+  under: (pen, run) => pen.gaps(run),
   scale: () => LOGARITHMIC,
   has: run => run.acks > 0,
   height: () => 132,

@@ -2,9 +2,6 @@
 
 const NOBODY = -1;
 
-/** @param {Run} run */
-const hasConsumers = run => run.groups.length > 0;
-
 /** Nodes 1 to 3 and members 1 to 3 have different colours. @param {number} member */
 const memberColour = member => ownerColour(member + 3);
 
@@ -24,9 +21,13 @@ const REBALANCE_KEY = () => [C.warn + '2b', translate('web.group.rebalance')];
 
 /** @type {Panel} */
 const processedPanel = {
-  ...perSecond(run => run.processed),
   title: translate('web.group.processed-title'),
-  hasRebalances: true,
+  unit: () => isBursting() ? translate('web.writes.log-rate') : translate('web.writes.rate'),
+  scale: () => isBursting() ? ASINH : LINEAR,
+  axis: () => isBursting() ? BURST_AXIS : {},
+  data: run => dense(run.processed),
+  y: run => [0, max(run.processed.n) / run.processed.width * (isBursting() ? 2.2 : 1.25)],
+  under: (pen, run) => pen.rebalances(run),
   has: run => run.records > 0 && !storyShowsConsumers(run),
   height: () => 120,
   series: () => [stepLine('processed/s', () => C.lines[3], { fill: () => C.lines[3] + '26' })],
@@ -71,7 +72,7 @@ const ownersPanel = {
   ...panelOfRows(ownedRowsOf, drawOwners),
   title: translate('web.group.title'),
   unit: () => translate('web.group.subtitle'),
-  hasRebalances: true,
+  under: (pen, run) => pen.rebalances(run),
   has: run => run.owned.length > 0,
 
   read(run, t) {

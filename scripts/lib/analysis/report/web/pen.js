@@ -124,8 +124,9 @@ class Pen {
   /**
    * Writes between two times, if there is room. Returns whether there is, or nothing of it would be seen.
    * @param {string} text @param {Place} place @param {string} colour @param {number} [inset]
+   * @param {number} [size]
    */
-  text(text, { from, to, y }, colour, inset = 5) {
+  text(text, { from, to, y }, colour, inset = 5, size = 11) {
     if (to <= span[0] || from >= span[1]) {
       return true;
     }
@@ -133,7 +134,7 @@ class Pen {
     const room = this.x(to) - left;
     let fits = false;
     this.draw({ fillStyle: colour }, ctx => {
-      this.font(11);
+      this.font(size);
       fits = ctx.measureText(text).width + 2 * inset * this.px <= room;
       if (fits) {
         ctx.fillText(text, left + inset * this.px, y);
@@ -219,15 +220,8 @@ class Pen {
    * Writes at the begin of a bar whose it is.
    * @param {string} text @param {Place} place @param {string} colour
    */
-  owner(text, { from, to, y }, colour) {
-    const left = this.x(from);
-    const room = this.x(to) - left;
-    this.draw({ fillStyle: inkOn(colour) }, ctx => {
-      this.font(10);
-      if (ctx.measureText(text).width + 6 * this.px <= room) {
-        ctx.fillText(text, left + 3 * this.px, y + .5 * this.px);
-      }
-    });
+  owner(text, place, colour) {
+    this.text(text, place, inkOn(colour), 3, 10);
   }
 
   /**

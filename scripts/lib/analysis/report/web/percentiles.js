@@ -122,9 +122,3 @@ function valueAt(curve, percentile) {
   const i = curve.p.findIndex(p => p >= percentile);
   return i < 0 ? curve.max : curve.ms[i];
 }
-
-function resizeCurve() {
-  if (curvePlot) {
-    curvePlot.setSize({ width: curveWidth(), height: CURVE_HEIGHT });
-  }
-}

@@ -157,22 +157,10 @@ class Timeline {
   /** @type {(panel: Panel) => Partial<uPlot.Hooks.Arrays>} */
   hooks(panel) {
     return {
-      drawClear: [plot => {
-        if (panel.hasGaps) {
-          new Pen(plot).gaps(this.run);
-        }
-        if (panel.hasRebalances) {
-          new Pen(plot).rebalances(this.run);
-        }
-        if (panel.under) {
-          panel.under(new Pen(plot), this.run);
-        }
-      }],
+      drawClear: [plot => panel.under?.(new Pen(plot), this.run)],
       draw: [plot => {
         const pen = new Pen(plot);
-        if (panel.draw) {
-          panel.draw(pen, this.run);
-        }
+        panel.draw?.(pen, this.run);
         if (!panel.where) {
           pen.marks(this.run);
         }

@@ -385,8 +385,6 @@ interface Panel {
   isOfOneRun?: boolean;
   scale?(): number;
   axis?(run: Run): uPlot.Axis;
-  hasGaps?: boolean;
-  hasRebalances?: boolean;
   /** Draws under the plot. */
   under?(pen: Pen, run: Run): void;
   /** Draws over the plot. */

@@ -127,8 +127,7 @@ class BrowserTest {
                 assertTrue(drawn(panel) > 800, panel + " is empty: " + drawn(panel) + " pixels");
             }
         }
-        assertEquals(
-                "147 processed \u00b7 longest stall 4.0 s \u00b7 2 rebalances (longest 3.0 s)", said("processed"));
+        assertEquals("147 processed \u00b7 longest stall 4.0 s \u00b7 2 rebalances (longest 3.0 s)", said("processed"));
         hover("processed", 9.2);
         assertEquals("140 in this second", said("processed"));
         assertEquals("m-1 owns 0 \u00b7 m-2 owns 1 \u00b7 no partition stalled", said("owners"));

@@ -430,10 +430,7 @@ class ReportHeaderTest {
                 .map(rgb -> (30 * channel(rgb, 1) + 59 * channel(rgb, 2) + 11 * channel(rgb, 3)) / 100)
                 .toList();
 
-        assertEquals(
-                2 * NODE_COLOURS,
-                lightness.size(),
-                "twelve node colours in both the light and the dark palette");
+        assertEquals(2 * NODE_COLOURS, lightness.size(), "twelve node colours in both the light and the dark palette");
 
         for (int i = 1; i < lightness.size(); i++) {
             int difference = Math.abs(lightness.get(i) - lightness.get(i - 1));

@@ -136,6 +136,7 @@ public class Dashboard implements Callable<Integer> {
 
             @Override
             public void onSnapshot(Snapshot snapshot) {
+                super.onSnapshot(snapshot);
                 cluster.recordLeaderChanges(snapshot);
                 cluster.publish(snapshot);
                 watcher.setInterval(

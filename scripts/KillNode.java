@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c9de7965
+// The formatter notices an edit by this checksum: 88175a18
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -4842,6 +4842,10 @@ public class KillNode implements Callable<Integer> {
         private static final long TICK_NANOS = 100_000_000;
         private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
 
+        /** A busy machine or a garbage collection can delay a tick, but hardly for this long. */
+        private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
+
+        private static long resumedNanos = Long.MIN_VALUE;
         private static long readNanos = System.nanoTime();
         private static long awakeNanos;
 
@@ -4853,6 +4857,10 @@ public class KillNode implements Callable<Integer> {
         public static synchronized long nanoTime() {
             long nowNanos = System.nanoTime();
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
+            if (nowNanos - readNanos > MIN_SUSPENSION_NANOS) {
+                resumedNanos = nowNanos;
+            }
+
             readNanos = nowNanos;
             return awakeNanos;
         }
@@ -5830,15 +5838,24 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    /**
+     * Appends events to a file that several commands may share. Each line takes one write, so lines never mix. The
+     * lines of
+     * one command are numbered, so that a reader can tell if some are missing.
+     */
     public static final class EventFile {
         /** Opening the file again from time to time lets the user rotate it. */
         private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
 
+        private final String process = HexFormat.of().toHexDigits(new SplittableRandom().nextLong(), 12);
         private OutputStream stream;
         private long openedNanos;
+        private long lines;
 
-        synchronized void appendLine(File file, String line) throws IOException {
+        synchronized void append(File file, String event) throws IOException {
+            String line =
+                    event.substring(0, event.length() - 1) + ",\"process\":\"" + process + "\",\"line\":" + ++lines;
+            boolean needsBreak = false;
             if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
                 // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
                 try (OutputStream previous = stream) {
@@ -5846,8 +5863,22 @@ public class KillNode implements Callable<Integer> {
                     stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
                     openedNanos = System.nanoTime();
                 }
+                needsBreak = endsInsideLine(file);
             }
-            stream.write((line + "\n").getBytes(UTF_8));
+
+            stream.write(((needsBreak ? "\n" : "") + line + "}\n").getBytes(UTF_8));
+        }
+
+        /** A command that is killed, or finds the disk full, can leave half a line. */
+        private static boolean endsInsideLine(File file) throws IOException {
+            if (!file.isFile() || !file.canRead() || file.length() == 0) {
+                return false;
+            }
+
+            try (RandomAccessFile content = new RandomAccessFile(file, "r")) {
+                content.seek(Math.max(0, content.length() - 1));
+                return content.read() != '\n';
+            }
         }
 
         /** A later line opens the file again. */
@@ -7063,7 +7094,7 @@ public class KillNode implements Callable<Integer> {
                 out.println(masked);
             }
             if (events != null) {
-                eventFile.appendLine(events, masked);
+                eventFile.append(events, masked);
             }
         }
 

@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageGate;
 import scripts.lib.analysis.outage.OutageObjective;
-import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageSummary;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.checks.verdict.JUnitReport;
@@ -40,19 +40,8 @@ import scripts.lib.core.util.Phrases;
 import scripts.lib.options.checks.JUnitOption;
 
 /**
- * Takes outages apart. Reads event streams (of a lab, or of kill-node, watch-leaders and resilient-producer with
- * {@code --events}); no cluster is needed.
- *
- * <p>What an outage cost is a partition's gap, as the producer measures it: the time in which a message waited until
- * one was acknowledged. The moments that the watchers saw divide it, so that its phases add up to it. A message waits
- * already <em>before</em> the fault is applied; there is no <em>quorum</em> until a node is brought back; a controller
- * is <em>elected</em>; the partition gets a live leader, or the failed replica leaves its ISR (<em>lead</em>);
- * then the producer has to find out and to be answered (<em>ack</em>). A phase that did not happen, or that nobody
- * watched, is absent, and its time belongs to the next one. Where members of a consumer group are in the stream, their
- * stalls are divided in the same way.
- *
- * <pre>outages runs/x/events.jsonl
- * cat a.jsonl b.jsonl | outages --json</pre>
+ * Shows what each fault of a run has cost, and compares that with the SLOs. It reads event files, and needs no cluster.
+ * See docs/reference/outages.md.
  */
 @Command(
         modelTransformer = WithoutConnection.class,
@@ -92,8 +81,8 @@ public class Outages implements Callable<Integer> {
             paramLabel = "OBJECTIVE",
             converter = OutageObjective.Parser.class,
             description = "Exit with code 15 if any fault misses one of these comma-separated SLOs, such as"
-                    + " stall=5s,in-sync=30s, and with 14 if the events can't tell. You can limit stall, controller,"
-                    + " leaders, first-writable, all-writable and in-sync.")
+                    + " stall=5s,in-sync=30s, and with 14 if the events can't tell. You can limit stall (of writers"
+                    + " and consumers), slowest-record, controller, leaders, first-writable, all-writable and in-sync.")
     List<OutageObjective> objectives = List.of();
 
     @Mixin
@@ -120,22 +109,22 @@ public class Outages implements Callable<Integer> {
             throw new Cli.Exit(
                     2, "No input was specified. Pass a run directory or event files, or pipe events to stdin.");
         }
-        OutageStream stream = new OutageStream();
+        RunEvidence evidence = new RunEvidence(true);
         List<String> damaged = new ArrayList<>();
         for (String file : files.isEmpty() ? List.of("-") : inputs()) {
-            stream.read(file).forEach(damage -> damaged.add(describe(damage, file)));
+            evidence.read(file).forEach(damage -> damaged.add(describe(damage, file)));
         }
         Cli.require(
-                stream.countLabRuns() <= 1,
-                "The events come from " + stream.countLabRuns()
+                evidence.labRuns.size() <= 1,
+                "The events come from " + evidence.labRuns.size()
                         + " runs of the lab. Pass one run at a time, or compare them with './jbang report'.");
         Cli.require(
-                stream.clusterIds().size() <= 1,
+                evidence.clusterIds.size() <= 1,
                 "The events come from different clusters, with the IDs "
-                        + Phrases.firstOf(stream.clusterIds(), NAMED)
+                        + Phrases.firstOf(evidence.clusterIds, NAMED)
                         + ". Pass the events of one cluster at a time.");
-        OutageFindings findings = OutageAnalysis.of(stream);
-        show(findings);
+        OutageAnalysis analysis = new OutageAnalysis(evidence);
+        show(analysis.findings);
 
         if (!damaged.isEmpty()) {
             String named = String.join("; ", damaged.subList(0, Math.min(NAMED, damaged.size())));
@@ -147,12 +136,12 @@ public class Outages implements Callable<Integer> {
         if (objectives.isEmpty()) {
             return damaged.isEmpty() ? Cli.OK : Cli.INCOMPLETE;
         }
-        return gate(findings, damaged.size());
+        return gate(analysis);
     }
 
     /** Reports every objective that isn't met, and ends with a line for the whole run. */
-    private int gate(OutageFindings findings, int damagedLines) throws IOException {
-        List<OutageGate.Finding> results = OutageGate.judge(findings, objectives, damagedLines);
+    private int gate(OutageAnalysis analysis) throws IOException {
+        List<OutageGate.Finding> results = OutageGate.judge(analysis.findings, objectives);
         for (OutageGate.Finding finding : results) {
             var testCase = new JUnitReport.TestCase(
                     "outages." + finding.subject(), finding.objective().text());
@@ -174,7 +163,9 @@ public class Outages implements Callable<Integer> {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (result == Result.PASS) {
-            report(result, "Every fault met the SLOs " + names + ".", "PASS: ");
+            List<String> topics = analysis.writes.topics();
+            String scope = topics.isEmpty() ? "" : " The writes went to " + Phrases.firstOf(topics, NAMED) + ".";
+            report(result, "Every fault met the SLOs " + names + "." + scope, "PASS: ");
             return Cli.OK;
         }
         if (!common.json) {

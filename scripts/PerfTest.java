@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: b3a371fd
+// The formatter notices an edit by this checksum: d4688b1f
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -44,8 +44,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.function.Consumer;
@@ -272,7 +272,6 @@ public class PerfTest implements Callable<Integer> {
         private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
         private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
         private Optional<RangeLedger> ledger = Optional.empty();
-        private Stalls[] stalls;
         private Duration maxDeliveryTime;
         private Saturation saturation;
 
@@ -335,12 +334,25 @@ public class PerfTest implements Callable<Integer> {
             private final RangeLedger.Part ledgerPart =
                     ledger.map(RangeLedger::part).orElse(null);
             private final BitSet acknowledged = new BitSet();
+
+            private final List<Coverage.Writer> writers = new ArrayList<>();
+
+            /** Each topic has a meter, unless the listener wants no coverage. */
+            private StallMeter[] meters = {};
+
             private long next;
 
             Sender(Producer<byte[], byte[]> producer, int firstIndex) {
                 this.producer = producer;
                 next = firstIndex;
                 random = new SplittableRandom(contents.seed() + firstIndex);
+            }
+
+            void describeTopics(String name) {
+                for (String topic : topics) {
+                    int partitions = producer.partitionsFor(topic).size();
+                    writers.add(new Coverage.Writer(name, topic, partitions, Long.toHexString(runId)));
+                }
             }
 
             @Override
@@ -390,12 +402,14 @@ public class PerfTest implements Callable<Integer> {
                 private final int bytes;
                 private final long dueNanos;
                 private final long sentNanos;
+                private final StallMeter.Cohort cohort;
 
                 TimedSend(long index, int bytes, long dueNanos, long sentNanos) {
                     this.bytes = bytes;
                     this.index = index;
                     this.dueNanos = dueNanos;
                     this.sentNanos = sentNanos;
+                    cohort = meters.length == 0 ? null : stallMeter().sent(Stall.UNKNOWN_PARTITION, sentNanos);
                     Tally tally = tallies.of(index);
                     if (sentNanos < tally.firstSendNanos) {
                         tally.firstSendNanos = sentNanos;
@@ -405,21 +419,33 @@ public class PerfTest implements Callable<Integer> {
                 @Override
                 public void onCompletion(RecordMetadata metadata, Exception error) {
                     long nowNanos = System.nanoTime();
-                    Stalls ofTopic = stalls[stalls.length == 1 ? 0 : (int) (index % stalls.length)];
-                    int partition = metadata == null ? -1 : metadata.partition();
+                    if (cohort != null) {
+                        measureStall(metadata == null ? -1 : metadata.partition(), error == null, nowNanos);
+                    }
                     if (error != null) {
-                        ofTopic.unanswered(partition, sentNanos);
                         recordFailure(this, tallies.of(index), error, nowNanos);
                         return;
                     }
 
-                    ofTopic.acknowledged(partition, sentNanos, nowNanos);
                     tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                     if (isReadBack) {
                         acknowledged.set((int) index);
                     }
                     if (ledgerPart != null && metadata != null && metadata.hasOffset()) {
                         ledgerPart.acknowledged(metadata.partition(), metadata.offset());
+                    }
+                }
+
+                private StallMeter stallMeter() {
+                    return meters[meters.length == 1 ? 0 : (int) (index % meters.length)];
+                }
+
+                private void measureStall(int partition, boolean isAcknowledged, long nowNanos) {
+                    cohort.leave();
+                    if (isAcknowledged && partition >= 0) {
+                        stallMeter().acknowledged(partition, sentNanos, nowNanos);
+                    } else {
+                        stallMeter().failed(partition, sentNanos, nowNanos);
                     }
                 }
             }
@@ -609,6 +635,14 @@ public class PerfTest implements Callable<Integer> {
                         count,
                         pace.duration().toNanos());
                 meter.begin(startNanos);
+                if (listener.wantsCoverage()) {
+                    for (Sender sender : senders) {
+                        sender.meters = sender.writers.stream()
+                                .map(writer -> StallMeter.live())
+                                .toArray(StallMeter[]::new);
+                    }
+                }
+
                 listener.onStart(Long.toHexString(runId));
                 if (recording.hdrLog().isPresent()) {
                     log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
@@ -640,15 +674,11 @@ public class PerfTest implements Callable<Integer> {
                 Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
                 senders.add(new Sender(producer, i));
                 connections.add(new LeaderConnections(producer, workload.topics()));
-                workload.topics().forEach(producer::partitionsFor);
+                senders.getLast().describeTopics(Long.toHexString(runId) + suffix);
                 if (isTransactional) {
                     producer.initTransactions();
                 }
             }
-            stalls = workload.topics().stream()
-                    .map(name -> new Stalls(
-                            name, senders.get(0).producer.partitionsFor(name).size()))
-                    .toArray(Stalls[]::new);
             if (workload.isReadBack()) {
                 reader = Optional.of(new Reader());
                 reader.orElseThrow().seekToEnd();
@@ -696,7 +726,7 @@ public class PerfTest implements Callable<Integer> {
                     saturation.add(connector.sampleCpu());
                 }
 
-                reportStalls();
+                reportCoverage(false);
                 ledger.ifPresent(RangeLedger::collect);
                 if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                     listener.onInterval(meter.endInterval());
@@ -706,12 +736,14 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        private void reportStalls() {
-            for (Stalls ofTopic : stalls) {
-                for (Stalls.Stall stall = ofTopic.found.poll(); stall != null; stall = ofTopic.found.poll()) {
-                    Instant from = Instant.now().minusNanos(System.nanoTime() - stall.fromNanos());
-                    Duration length = Duration.ofNanos(stall.toNanos() - stall.fromNanos());
-                    listener.onStall(stall.topic(), stall.partition(), from, length, stall.hasEnded());
+        private void reportCoverage(boolean isLast) {
+            for (Sender sender : senders) {
+                for (int i = 0; i < sender.meters.length; i++) {
+                    if (isLast) {
+                        listener.onCoverage(sender.writers.get(i), sender.meters[i].finish(endNanos));
+                    } else if (sender.meters[i].isDue(System.nanoTime()) && sending.getCount() > 0) {
+                        listener.onCoverage(sender.writers.get(i), sender.meters[i].report(System.nanoTime()));
+                    }
                 }
             }
         }
@@ -752,8 +784,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private LoadResult finish(long startMs, LoadResult.GcPauses pauses) {
-            Stream.of(stalls).forEach(ofTopic -> ofTopic.finish(endNanos));
-            reportStalls();
+            reportCoverage(true);
 
             LoadSummary.Interval remainder = meter.endInterval();
             if (remainder.summary().latencies().hasValues()) {
@@ -888,10 +919,13 @@ public class PerfTest implements Callable<Integer> {
 
         default void onCluster(String id) {}
 
-        /**
-         * Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic.
-         */
-        default void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {}
+        /** Measuring the stalls costs a little speed, so a listener has to ask for it. */
+        default boolean wantsCoverage() {
+            return false;
+        }
+
+        /** Receives the stalls and the acknowledgements of each producer and topic, about once a second. */
+        default void onCoverage(Coverage.Writer writer, Coverage coverage) {}
 
         default void onProgress(Progress progress) {}
 
@@ -1132,70 +1166,6 @@ public class PerfTest implements Callable<Integer> {
                 return true;
             }
             return false;
-        }
-    }
-
-    /** Notices that records wait for a topic or for one of its partitions. See docs/reference/outages.md. */
-    static final class Stalls {
-        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(StallDiagnosis.MIN_STALL_MS);
-        private static final int WHOLE_TOPIC = -1;
-        private static final long NEVER = Long.MAX_VALUE;
-
-        /** The times are those of System.nanoTime(). */
-        record Stall(String topic, int partition, long fromNanos, long toNanos, boolean hasEnded) {}
-
-        final Queue<Stall> found = new ConcurrentLinkedQueue<>();
-
-        private final String topic;
-
-        // Index 0 stands for the whole topic, and index N + 1 for partition N.
-        private final AtomicLongArray lastAckNanos;
-        private final AtomicLongArray unansweredNanos;
-
-        Stalls(String topic, int partitions) {
-            this.topic = topic;
-            lastAckNanos = new AtomicLongArray(partitions + 1);
-            unansweredNanos = new AtomicLongArray(partitions + 1);
-            for (int i = 0; i <= partitions; i++) {
-                lastAckNanos.set(i, Long.MIN_VALUE);
-                unansweredNanos.set(i, NEVER);
-            }
-        }
-
-        void acknowledged(int partition, long sentNanos, long nowNanos) {
-            endWait(WHOLE_TOPIC, sentNanos, nowNanos, true);
-            if (partition + 1 < lastAckNanos.length()) {
-                endWait(partition, sentNanos, nowNanos, true);
-            }
-        }
-
-        /** A record that has failed keeps its partition waiting until another record is acknowledged. */
-        void unanswered(int partition, long sentNanos) {
-            unansweredNanos.accumulateAndGet(0, sentNanos, Math::min);
-            if (partition + 1 < lastAckNanos.length()) {
-                unansweredNanos.accumulateAndGet(partition + 1, sentNanos, Math::min);
-            }
-        }
-
-        /** Adds the stalls that still last at the end of the run. */
-        void finish(long nowNanos) {
-            for (int partition = WHOLE_TOPIC; partition + 1 < lastAckNanos.length(); partition++) {
-                endWait(partition, nowNanos, nowNanos, false);
-            }
-        }
-
-        /** This runs twice for each record, so it avoids locks and atomic updates. */
-        private void endWait(int partition, long sentNanos, long nowNanos, boolean hasEnded) {
-            int slot = partition + 1;
-            long unanswered = unansweredNanos.get(slot);
-            long fromNanos = Math.max(lastAckNanos.get(slot), Math.min(sentNanos, unanswered));
-            lastAckNanos.lazySet(slot, nowNanos);
-            if (unanswered != NEVER) {
-                unansweredNanos.set(slot, NEVER);
-            }
-            if (nowNanos - fromNanos >= MIN_STALL_NANOS) {
-                found.add(new Stall(topic, partition, fromNanos, nowNanos, hasEnded));
-            }
         }
     }
 
@@ -2253,9 +2223,8 @@ public class PerfTest implements Callable<Integer> {
         final boolean hasWarmup;
 
         /** Tells concurrent load tests apart. */
-        String runId;
+        private String runId;
 
-        boolean recordsStalls;
         private String clusterId;
 
         protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
@@ -2298,7 +2267,7 @@ public class PerfTest implements Callable<Integer> {
                 fields.put("steady", interval.isSteady());
             }
             fields.putAll(Output.ordered(
-                    "run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
+                    "run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", wantsCoverage()));
             fields.put("clusterId", clusterId);
             emit("perf-window", fields);
         }
@@ -2334,6 +2303,7 @@ public class PerfTest implements Callable<Integer> {
         private final Terminal terminal;
         private final OptionalInt columns;
         private final List<String> topics;
+        private final boolean wantsCoverage;
         private boolean isWarmingUp = hasWarmup;
 
         LoadReport(
@@ -2351,8 +2321,9 @@ public class PerfTest implements Callable<Integer> {
             topics = settings.workload().topics();
 
             // Without acknowledgements, a client can't tell that a broker has stopped.
-            recordsStalls =
+            boolean hasAcks =
                     !clients.properties().getProperty("acks", "").strip().equals("0");
+            wantsCoverage = hasAcks && (output.json || output.events != null);
             output.out = terminal.above(output.out);
             output.err = terminal.above(output.err);
         }
@@ -2377,11 +2348,13 @@ public class PerfTest implements Callable<Integer> {
         }
 
         @Override
-        public void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {
-            var fields = Output.ordered("topic", topic, "partition", partition, "from", from.toString());
-            fields.putAll(Output.ordered(
-                    "ms", length.toMillis(), "ended", hasEnded, "run", topics.size() == 1 ? runId : null));
-            emit("stall", fields);
+        public boolean wantsCoverage() {
+            return wantsCoverage;
+        }
+
+        @Override
+        public void onCoverage(Coverage.Writer writer, Coverage coverage) {
+            coverage.emit(writer, output::emit);
         }
 
         @Override
@@ -2644,9 +2617,6 @@ public class PerfTest implements Callable<Integer> {
 
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
-        /** A shorter wait is normal latency, not a stall. */
-        public static final long MIN_STALL_MS = 200;
-
         /** A notice about the stall is waiting, so the search gets less time than other steps. */
         private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
 
@@ -3305,6 +3275,10 @@ public class PerfTest implements Callable<Integer> {
         private static final long TICK_NANOS = 100_000_000;
         private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
 
+        /** A busy machine or a garbage collection can delay a tick, but hardly for this long. */
+        private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
+
+        private static long resumedNanos = Long.MIN_VALUE;
         private static long readNanos = System.nanoTime();
         private static long awakeNanos;
 
@@ -3316,8 +3290,18 @@ public class PerfTest implements Callable<Integer> {
         public static synchronized long nanoTime() {
             long nowNanos = System.nanoTime();
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
+            if (nowNanos - readNanos > MIN_SUSPENSION_NANOS) {
+                resumedNanos = nowNanos;
+            }
+
             readNanos = nowNanos;
             return awakeNanos;
+        }
+
+        /** Returns the System.nanoTime() at which the latest suspension has ended, or Long.MIN_VALUE. */
+        public static synchronized long resumedNanos() {
+            nanoTime();
+            return resumedNanos;
         }
     }
 
@@ -4172,6 +4156,84 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /**
+     * What one writer has seen of one topic in an interval. Its intervals follow each other without a hole. A partition
+     * that neither acknowledged nor stalled at some time wasn't being written to.
+     *
+     * @param number counts the writer's intervals from 1
+     * @param slowest the longest time that a single record has waited, with or without an outcome
+     * @param stalls the stalls whose measurement was completed in this interval
+     * @param stallsSoFar the number of such stalls in all intervals
+     * @param waiting the stalls that still last
+     */
+    public record Coverage(
+            long number,
+            boolean isLast,
+            Instant from,
+            Duration length,
+            Duration slowest,
+            List<Span> acknowledged,
+            List<Stall> stalls,
+            long stallsSoFar,
+            List<Stall> waiting) {
+        /**
+         * A time in which a partition's acknowledgements followed each other too closely to hide a stall. The times
+         * count
+         * from the start of the interval.
+         */
+        public record Span(int partition, long firstMs, long lastMs) {}
+
+        /**
+         * @param partitions the number of partitions in the topic, or 0 if it is unknown
+         * @param run the ID of a load test, or null
+         */
+        public record Writer(String name, String topic, int partitions, String run) {}
+
+        /** Writes a {@code stall} event for each completed stall, and then the {@code coverage} event. */
+        public void emit(Writer writer, EventSink sink) {
+            for (Stall stall : stalls) {
+                Map<String, Object> fields = fieldsOf(stall);
+                fields.put("ended", stall.hasEnded());
+                sink.emit("stall", named(writer, fields));
+            }
+
+            var fields = Output.ordered("number", number, "last", isLast, "from", Output.timestamp(from));
+            fields.put("ms", length.toMillis());
+            fields.put("partitions", writer.partitions);
+            fields.put("slowestMs", slowest.toMillis());
+            fields.put("stalls", stallsSoFar);
+            fields.put(
+                    "acknowledged", acknowledged.stream().map(Coverage::rowOf).toList());
+            fields.put("waiting", waiting.stream().map(Coverage::fieldsOf).toList());
+            sink.emit("coverage", named(writer, fields));
+        }
+
+        private static Map<String, Object> named(Writer writer, Map<String, Object> fields) {
+            Map<String, Object> event = Output.ordered("writer", writer.name, "topic", writer.topic);
+            event.putAll(fields);
+            if (writer.run != null) {
+                event.put("run", writer.run);
+            }
+
+            return event;
+        }
+
+        private static Map<String, Object> fieldsOf(Stall stall) {
+            String from = Output.timestamp(stall.from());
+            return Output.ordered(
+                    "partition",
+                    stall.partition(),
+                    "from",
+                    from,
+                    "ms",
+                    stall.length().toMillis());
+        }
+
+        private static List<Long> rowOf(Span span) {
+            return List.of((long) span.partition, span.firstMs, span.lastMs);
+        }
+    }
+
     /** Creates threads that don't keep the JVM alive. */
     public static final class Daemons {
         /** The common pool has one thread on a small machine, so a task that may block gets its own. */
@@ -4325,15 +4387,24 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    /**
+     * Appends events to a file that several commands may share. Each line takes one write, so lines never mix. The
+     * lines of
+     * one command are numbered, so that a reader can tell if some are missing.
+     */
     public static final class EventFile {
         /** Opening the file again from time to time lets the user rotate it. */
         private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
 
+        private final String process = HexFormat.of().toHexDigits(new SplittableRandom().nextLong(), 12);
         private OutputStream stream;
         private long openedNanos;
+        private long lines;
 
-        synchronized void appendLine(File file, String line) throws IOException {
+        synchronized void append(File file, String event) throws IOException {
+            String line =
+                    event.substring(0, event.length() - 1) + ",\"process\":\"" + process + "\",\"line\":" + ++lines;
+            boolean needsBreak = false;
             if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
                 // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
                 try (OutputStream previous = stream) {
@@ -4341,8 +4412,22 @@ public class PerfTest implements Callable<Integer> {
                     stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
                     openedNanos = System.nanoTime();
                 }
+                needsBreak = endsInsideLine(file);
             }
-            stream.write((line + "\n").getBytes(UTF_8));
+
+            stream.write(((needsBreak ? "\n" : "") + line + "}\n").getBytes(UTF_8));
+        }
+
+        /** A command that is killed, or finds the disk full, can leave half a line. */
+        private static boolean endsInsideLine(File file) throws IOException {
+            if (!file.isFile() || !file.canRead() || file.length() == 0) {
+                return false;
+            }
+
+            try (RandomAccessFile content = new RandomAccessFile(file, "r")) {
+                content.seek(Math.max(0, content.length() - 1));
+                return content.read() != '\n';
+            }
         }
 
         /** A later line opens the file again. */
@@ -4351,6 +4436,11 @@ public class PerfTest implements Callable<Integer> {
                 stream = null;
             }
         }
+    }
+
+    /** Receives a script's events. The fields come from a record or a map. */
+    public interface EventSink {
+        void emit(String type, Object fields);
     }
 
     /** Gives each exception its exit code and a message for the user. */
@@ -5443,7 +5533,7 @@ public class PerfTest implements Callable<Integer> {
                 out.println(masked);
             }
             if (events != null) {
-                eventFile.appendLine(events, masked);
+                eventFile.append(events, masked);
             }
         }
 
@@ -6178,6 +6268,330 @@ public class PerfTest implements Callable<Integer> {
 
         private boolean mayBeIn(String text) {
             return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+        }
+    }
+
+    /**
+     * A time in which a record was waiting, and its partition acknowledged nothing.
+     *
+     * @param hasEnded false if the stall outlasted the measurement, so that its length is a lower bound
+     */
+    public record Stall(int partition, Instant from, Duration length, boolean hasEnded) {
+        /** A shorter wait is normal latency. */
+        public static final long MIN_MS = 200;
+
+        /** No partition of the topic acknowledged anything. */
+        public static final int ALL_PARTITIONS = -1;
+
+        /** The client chose the partition, and reveals it only with the record's outcome. */
+        public static final int UNKNOWN_PARTITION = -2;
+    }
+
+    /**
+     * Turns the sends to one topic and their outcomes into stalls. A partition's stall starts when a record begins to
+     * wait,
+     * but not before the partition's previous acknowledgement. It lasts until the next one, even if that record fails.
+     *
+     * <p>Two kinds of waits say nothing about the cluster, and don't count: the start of the client, and the time in
+     * which
+     * this process was suspended.
+     */
+    public static final class StallMeter {
+        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(Stall.MIN_MS);
+        private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
+        private static final long COHORT_NANOS = MILLISECONDS.toNanos(10);
+
+        /** A longer wait for the first acknowledgement is more than the start of a client. */
+        private static final long MAX_START_NANOS = SECONDS.toNanos(5);
+
+        private static final long LONG_AGO = Long.MIN_VALUE;
+        private static final long NEVER = Long.MAX_VALUE;
+
+        private final LongFunction<Instant> wallClock;
+        private final LongSupplier resumedNanos;
+        private final Map<Integer, Cohort> newestCohorts = new ConcurrentHashMap<>();
+        private final Queue<Cohort> cohorts = new ConcurrentLinkedQueue<>();
+        private final Lane all = new Lane(Stall.ALL_PARTITIONS);
+        private final List<Lane> lanes = new ArrayList<>();
+        private final List<Coverage.Span> spans = new ArrayList<>();
+        private final List<Stall> stalls = new ArrayList<>();
+        private List<Stall> reportedAsWaiting = List.of();
+        private long startedNanos = LONG_AGO;
+        private volatile long intervalStartNanos;
+        private long slowestNanos;
+        private long intervals;
+        private long stallCount;
+
+        private StallMeter(long startNanos, LongFunction<Instant> wallClock, LongSupplier resumedNanos) {
+            intervalStartNanos = startNanos;
+            this.wallClock = wallClock;
+            this.resumedNanos = resumedNanos;
+        }
+
+        /** Returns a meter that starts now, and takes the times of System.nanoTime(). */
+        public static StallMeter live() {
+            AwakeClock.nanoTime();
+            LongFunction<Instant> wallClock = nanos -> Instant.now().minusNanos(System.nanoTime() - nanos);
+            return new StallMeter(System.nanoTime(), wallClock, AwakeClock::resumedNanos);
+        }
+
+        /** Counts the waiting records that were sent at about the same time, so that a send needs no lock. */
+        public static final class Cohort {
+            private final int partition;
+            private final long sentNanos;
+            private final AtomicInteger waiting = new AtomicInteger();
+
+            private Cohort(int partition, long sentNanos) {
+                this.partition = partition;
+                this.sentNanos = sentNanos;
+            }
+
+            /** Call this once for each record that has got its outcome. */
+            public void leave() {
+                waiting.decrementAndGet();
+            }
+        }
+
+        /** Registers a waiting record, so that its stall is known while it lasts. The partition may be unknown. */
+        public Cohort sent(int partition, long sentNanos) {
+            Cohort cohort = newestCohorts.get(partition);
+            if (cohort == null || Math.abs(sentNanos - cohort.sentNanos) > COHORT_NANOS) {
+                cohort = new Cohort(partition, sentNanos);
+                newestCohorts.put(partition, cohort);
+                cohorts.add(cohort);
+            }
+
+            cohort.waiting.incrementAndGet();
+            return cohort;
+        }
+
+        public synchronized void acknowledged(int partition, long sentNanos, long nowNanos) {
+            if (all.lastAckNanos == LONG_AGO && nowNanos - Math.min(sentNanos, all.failedNanos) <= MAX_START_NANOS) {
+                startedNanos = nowNanos;
+            }
+
+            noteWait(sentNanos, nowNanos);
+            all.acknowledged(sentNanos, nowNanos);
+            laneOf(partition).acknowledged(sentNanos, nowNanos);
+        }
+
+        /** The partition is negative if the client rejected the record before it had chosen one. */
+        public synchronized void failed(int partition, long sentNanos, long nowNanos) {
+            noteWait(sentNanos, nowNanos);
+            all.failedNanos = Math.min(all.failedNanos, sentNanos);
+            if (partition >= 0) {
+                Lane lane = laneOf(partition);
+                lane.failedNanos = Math.min(lane.failedNanos, sentNanos);
+            }
+        }
+
+        public boolean isDue(long nowNanos) {
+            return nowNanos - intervalStartNanos >= INTERVAL_NANOS;
+        }
+
+        /** Ends the current interval. */
+        public synchronized Coverage report(long nowNanos) {
+            return endInterval(nowNanos, false);
+        }
+
+        /** Ends the measurement. The stalls that still last are completed as they are. */
+        public synchronized Coverage finish(long nowNanos) {
+            return endInterval(nowNanos, true);
+        }
+
+        private Coverage endInterval(long nowNanos, boolean isLast) {
+            // A suspension interrupts the measurement of a stall, so its last report is all that is known.
+            if (resumedNanos.getAsLong() > intervalStartNanos) {
+                stalls.addAll(reportedAsWaiting);
+            }
+
+            List<Stall> waiting = findWaiting(nowNanos);
+            if (isLast) {
+                stalls.addAll(waiting);
+                lanesAndAll().forEach(lane -> lane.noteOpenWait(waiting));
+            }
+
+            reportedAsWaiting = isLast ? List.of() : waiting;
+            stallCount += stalls.size();
+            lanes.forEach(Lane::endSpan);
+            Coverage coverage = new Coverage(
+                    ++intervals,
+                    isLast,
+                    wallClock.apply(intervalStartNanos),
+                    Duration.ofNanos(Math.max(0, nowNanos - intervalStartNanos)),
+                    Duration.ofNanos(slowestNanos),
+                    List.copyOf(spans),
+                    List.copyOf(stalls),
+                    stallCount,
+                    reportedAsWaiting);
+
+            intervalStartNanos = nowNanos;
+            slowestNanos = 0;
+            spans.clear();
+            stalls.clear();
+            return coverage;
+        }
+
+        private List<Stall> findWaiting(long nowNanos) {
+            newestCohorts.values().removeIf(cohort -> isDone(cohort, nowNanos));
+            cohorts.removeIf(cohort -> isDone(cohort, nowNanos) && newestCohorts.get(cohort.partition) != cohort);
+
+            Map<Integer, Long> oldestSends = new HashMap<>();
+            for (Cohort cohort : cohorts) {
+                if (cohort.waiting.get() > 0) {
+                    noteWait(cohort.sentNanos, nowNanos);
+                    oldestSends.merge(cohort.partition, cohort.sentNanos, Math::min);
+                    oldestSends.merge(Stall.ALL_PARTITIONS, cohort.sentNanos, Math::min);
+                }
+            }
+
+            oldestSends.keySet().stream().filter(partition -> partition >= 0).forEach(this::laneOf);
+            Map<Integer, Long> starts = new TreeMap<>();
+            for (Lane lane : lanesAndAll()) {
+                long sentNanos = Math.min(lane.failedNanos, oldestSends.getOrDefault(lane.partition, NEVER));
+                starts.put(lane.partition, Math.max(lane.lastAckNanos, sentNanos));
+            }
+            starts.put(Stall.UNKNOWN_PARTITION, startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)));
+
+            List<Stall> waiting = new ArrayList<>();
+            starts.forEach((partition, start) -> {
+                if (start != NEVER && nowNanos - counted(start, nowNanos) >= MIN_STALL_NANOS) {
+                    waiting.add(stall(partition, counted(start, nowNanos), nowNanos, false));
+                }
+            });
+            return waiting;
+        }
+
+        private static boolean isDone(Cohort cohort, long nowNanos) {
+            return cohort.waiting.get() == 0 && nowNanos - cohort.sentNanos > INTERVAL_NANOS;
+        }
+
+        /** A partition acknowledges in order, so the record isn't in one that has acknowledged a later record. */
+        private long startInUnknownLane(Long sentNanos) {
+            if (sentNanos == null) {
+                return NEVER;
+            }
+
+            return lanes.stream()
+                    .filter(lane -> lane.newestAckedSendNanos <= sentNanos + COHORT_NANOS)
+                    .mapToLong(lane -> lane.lastAckNanos)
+                    .reduce(sentNanos, Math::max);
+        }
+
+        private void noteWait(long sentNanos, long nowNanos) {
+            if (nowNanos - sentNanos > slowestNanos) {
+                slowestNanos = Math.max(slowestNanos, nowNanos - counted(sentNanos, nowNanos));
+            }
+        }
+
+        /** Returns the time from which a wait counts. */
+        private long counted(long fromNanos, long toNanos) {
+            boolean mayHaveSlept = toNanos - fromNanos >= MIN_STALL_NANOS;
+            long awakeNanos = mayHaveSlept ? resumedNanos.getAsLong() : LONG_AGO;
+            return Math.min(toNanos, Math.max(fromNanos, Math.max(startedNanos, awakeNanos)));
+        }
+
+        private Stall stall(int partition, long fromNanos, long toNanos, boolean hasEnded) {
+            return new Stall(partition, wallClock.apply(fromNanos), Duration.ofNanos(toNanos - fromNanos), hasEnded);
+        }
+
+        private Lane laneOf(int partition) {
+            while (lanes.size() <= partition) {
+                lanes.add(new Lane(lanes.size()));
+            }
+
+            return lanes.get(partition);
+        }
+
+        private List<Lane> lanesAndAll() {
+            List<Lane> both = new ArrayList<>(lanes);
+            both.addFirst(all);
+            return both;
+        }
+
+        /** The acknowledgements of one partition, or of all partitions together. */
+        private final class Lane {
+            private final int partition;
+            private long lastAckNanos = LONG_AGO;
+            private long newestAckedSendNanos = LONG_AGO;
+
+            /** When the oldest record was sent that has failed since the last acknowledgement. */
+            private long failedNanos = NEVER;
+
+            private long spanStartNanos = NEVER;
+
+            // This is the latest silence that could contain a stall, and the part of it in which a record has waited.
+            private long silentFromNanos;
+            private long silentToNanos;
+            private long waitedFromNanos;
+            private Stall stall;
+
+            private long longestNanos = -1;
+            private Stall longest;
+
+            Lane(int partition) {
+                this.partition = partition;
+            }
+
+            void acknowledged(long sentNanos, long nowNanos) {
+                if (lastAckNanos == LONG_AGO || nowNanos - lastAckNanos >= MIN_STALL_NANOS) {
+                    endSpan();
+                    silentFromNanos = lastAckNanos;
+                    silentToNanos = nowNanos;
+                    waitedFromNanos = nowNanos;
+                    stall = null;
+                }
+
+                // With several clients, the record that has waited longest needn't be the first to be acknowledged.
+                long waitingNanos = Math.min(sentNanos, failedNanos);
+                if (Math.max(waitingNanos, silentFromNanos) < waitedFromNanos) {
+                    waitedFromNanos = Math.max(waitingNanos, silentFromNanos);
+                    measureSilence();
+                }
+
+                noteLength(Math.max(waitingNanos, lastAckNanos), nowNanos);
+                spanStartNanos = Math.min(spanStartNanos, nowNanos);
+                lastAckNanos = Math.max(lastAckNanos, nowNanos);
+                newestAckedSendNanos = Math.max(newestAckedSendNanos, sentNanos);
+                failedNanos = NEVER;
+            }
+
+            private void measureSilence() {
+                long fromNanos = counted(waitedFromNanos, silentToNanos);
+                noteLength(fromNanos, silentToNanos);
+                if (silentToNanos - fromNanos >= MIN_STALL_NANOS) {
+                    if (stall != null) {
+                        stalls.remove(stall);
+                    }
+
+                    stall = stall(partition, fromNanos, silentToNanos, true);
+                    stalls.add(stall);
+                }
+            }
+
+            private void noteLength(long fromNanos, long toNanos) {
+                if (toNanos - fromNanos > longestNanos && toNanos - counted(fromNanos, toNanos) > longestNanos) {
+                    longest = stall(partition, counted(fromNanos, toNanos), toNanos, true);
+                    longestNanos = longest.length().toNanos();
+                }
+            }
+
+            void noteOpenWait(List<Stall> waiting) {
+                waiting.stream()
+                        .filter(open ->
+                                open.partition() == partition && open.length().toNanos() > longestNanos)
+                        .forEach(open -> longest = open);
+            }
+
+            void endSpan() {
+                if (partition >= 0 && spanStartNanos != NEVER) {
+                    long firstMs = NANOSECONDS.toMillis(spanStartNanos - intervalStartNanos);
+                    spans.add(new Coverage.Span(
+                            partition, firstMs, NANOSECONDS.toMillis(lastAckNanos - intervalStartNanos)));
+                }
+
+                spanStartNanos = NEVER;
+            }
         }
     }
 

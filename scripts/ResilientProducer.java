@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 70083cdf
+// The formatter notices an edit by this checksum: 554fa864
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -42,6 +42,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.*;
 import java.util.regex.*;
@@ -288,7 +289,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Performs one run. Other threads may observe it and stop it. Its lock guards the counts and the gaps. */
+    /** Performs one run. Other threads may observe it and stop it. Its lock guards the counts. */
     public static class Sender {
         private static final long NO_OFFSET = -1;
 
@@ -318,8 +319,9 @@ public class ResilientProducer implements Callable<Integer> {
 
         private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
         private final Map<Integer, Long> lastAcknowledgedSendNanos = new HashMap<>();
-        private final Gaps gaps = new Gaps();
-        private final StallDetector stalls;
+        private volatile StallMeter stalls = StallMeter.live();
+        private final Object coverageLock = new Object();
+        private boolean isCovered;
         private long records;
         private long errors;
         private long duplicates;
@@ -332,7 +334,6 @@ public class ResilientProducer implements Callable<Integer> {
             maxDeliveryTime = ClientHints.maxDeliveryTime(effective.properties());
             pace = settings.pace();
             isResilient = settings.delivery().mode() == SendSettings.Mode.RESILIENT;
-            stalls = new StallDetector(gaps, settings.delivery().sendTimeout());
         }
 
         /** Sends until the count, the duration, {@link #stop()} or an interrupt. It then waits for the outcomes. */
@@ -342,6 +343,7 @@ public class ResilientProducer implements Callable<Integer> {
             try {
                 TopicStart start = TopicStart.fetch(clients, settings.topic());
                 connect(start);
+                stalls = StallMeter.live();
                 listener.onStart(effective, start.clusterId());
                 monitor.start();
                 Daemons.start("client-watch", this::watchClients);
@@ -377,6 +379,7 @@ public class ResilientProducer implements Callable<Integer> {
             /** The first attempt remembers whether any attempt of the same record was acknowledged. */
             final Attempt first;
 
+            StallMeter.Cohort cohort;
             boolean isStored;
             boolean mustOfferAgain;
             volatile Thread sendingThread;
@@ -523,9 +526,6 @@ public class ResilientProducer implements Callable<Integer> {
             while (!isOver.getAsBoolean() && !listener.isKeepingUp()) {
                 stopping.await(TICK_MS, MILLISECONDS);
             }
-            synchronized (this) {
-                gaps.resumed(nowUs());
-            }
             return System.nanoTime() - startNanos;
         }
 
@@ -565,17 +565,17 @@ public class ResilientProducer implements Callable<Integer> {
 
         private synchronized Attempt begin(Attempt attempt) {
             pending.add(attempt);
-            gaps.sent(attempt.partition, attempt.sentUs);
+            attempt.cohort = stalls.sent(attempt.partition, toNanos(attempt.sentUs));
             return attempt;
         }
 
         private void settle(Attempt attempt, SendResult result) throws IOException {
             long atUs = attempt.sentUs + result.latencyUs();
-            List<Gaps.Gap> endedGaps = List.of();
             synchronized (this) {
                 if (!pending.remove(attempt)) {
                     return;
                 }
+                attempt.cohort.leave();
                 attempt.lane.outcomes[result.outcome().ordinal()]++;
                 errors += result.error() == null ? 0 : 1;
                 if (settings.ledger().isPresent()) {
@@ -585,19 +585,15 @@ public class ResilientProducer implements Callable<Integer> {
                 if (result.outcome() == Outcome.ACKNOWLEDGED) {
                     duplicates += attempt.first.isStored ? 1 : 0;
                     attempt.first.isStored = true;
-                    lastAcknowledgedSendNanos.put(result.partition(), attempt.sentUs * 1000 - epochNanos);
-                    stalls.acknowledged(result.partition(), atUs);
-                    endedGaps = gaps.acknowledged(result.partition(), atUs);
+                    lastAcknowledgedSendNanos.put(result.partition(), toNanos(attempt.sentUs));
+                    stalls.acknowledged(result.partition(), toNanos(attempt.sentUs), toNanos(atUs));
                 } else {
-                    gaps.unresolved(result.partition());
+                    stalls.failed(result.partition(), toNanos(attempt.sentUs), toNanos(atUs));
                 }
                 notifyAll();
             }
 
             listener.onResult(result);
-            for (Gaps.Gap gap : endedGaps) {
-                listener.onGap(gap, Stall.Phase.ENDED);
-            }
         }
 
         private void connect(TopicStart start) throws Exception {
@@ -676,7 +672,6 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Writes the ledger and reports progress on its own thread, so that the network threads never wait. */
         private void monitor() {
-            boolean detectsStalls = isResilient && !effective.acks().equals("0");
             try {
                 boolean isLast;
                 do {
@@ -684,9 +679,7 @@ public class ResilientProducer implements Callable<Integer> {
                     if (settings.ledger().isPresent()) {
                         ledger.write();
                     }
-                    if (detectsStalls) {
-                        pollStalls().ifPresent(listener::onStall);
-                    }
+                    reportCoverage(false);
                     if (!listener.onProgress(acknowledged())) {
                         stop();
                     }
@@ -696,9 +689,15 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** A stall can't begin after the run, because the client has stopped trying. */
-        private synchronized Optional<Stall> pollStalls() {
-            return stalls.poll(nowUs()).filter(stall -> stall.phase() == Stall.Phase.ENDED || ended.getCount() > 0);
+        /** Without acknowledgements, a client can't tell that a broker has stopped. */
+        private void reportCoverage(boolean isLast) {
+            synchronized (coverageLock) {
+                long nowNanos = System.nanoTime();
+                if (!isCovered && !effective.acks().equals("0") && (isLast || stalls.isDue(nowNanos))) {
+                    isCovered = isLast;
+                    listener.onCoverage(isLast ? stalls.finish(nowNanos) : stalls.report(nowNanos), partitions);
+                }
+            }
         }
 
         /** The producers are closed, so a pending attempt gets no response. One that was never sent has failed. */
@@ -708,14 +707,15 @@ public class ResilientProducer implements Callable<Integer> {
                 boolean wasSent = attempt.sendingThread != null;
                 attempt.resolve(NO_OFFSET, wasSent ? new KafkaException(reason) : new TimeoutException(reason));
             }
-            gaps.end(nowUs()).forEach(gap -> listener.onGap(gap, Stall.Phase.ONGOING));
+            reportCoverage(true);
             if (settings.ledger().isPresent()) {
                 ledger.addEnds(lanes);
             }
 
             long failed = count(Outcome.FAILED);
             long indeterminate = count(Outcome.INDETERMINATE);
-            return new SendSummary(records, acknowledged(), failed, indeterminate, errors, duplicates, gaps.longest());
+            return new SendSummary(
+                    records, acknowledged(), failed, indeterminate, errors, duplicates, stalls.longest());
         }
 
         private void fail(Throwable e) {
@@ -726,6 +726,11 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns the microseconds since 1970. Setting the computer's clock doesn't affect them. */
         private long nowUs() {
             return (epochNanos + System.nanoTime()) / 1000;
+        }
+
+        /** Converts a result of {@link #nowUs} into one of System.nanoTime(). */
+        private long toNanos(long us) {
+            return us * 1000 - epochNanos;
         }
 
         private synchronized long count(Outcome outcome) {
@@ -744,8 +749,8 @@ public class ResilientProducer implements Callable<Integer> {
             return count(Outcome.ACKNOWLEDGED);
         }
 
-        public synchronized Optional<Gaps.Gap> longestGap() {
-            return Optional.ofNullable(gaps.longest.get(Gaps.Gap.WHOLE_TOPIC));
+        public Optional<Stall> longestGap() {
+            return Optional.ofNullable(stalls.longest().get(Stall.ALL_PARTITIONS));
         }
 
         /** This takes no lock, so a listener may call it. */
@@ -875,9 +880,7 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /**
-     * Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must
-     * not
-     * block.
+     * Receives the progress of a run. Results arrive on the producers' network threads, so their method must not block.
      */
     public interface SendListener {
         default void onLedgerKept(EarlierResult earlier) {}
@@ -887,10 +890,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
         default void onResult(SendResult result) {}
 
-        default void onGap(Gaps.Gap gap, Stall.Phase phase) {}
-
-        /** An ongoing stall is reported again whenever a further partition joins it. */
-        default void onStall(Stall stall) {}
+        /** Receives the stalls and the acknowledgements about once a second, unless acks is 0. */
+        default void onCoverage(Coverage coverage, int partitions) {}
 
         default void onNewPartitions(int total) {}
 
@@ -979,161 +980,18 @@ public class ResilientProducer implements Callable<Integer> {
             long indeterminate,
             long errors,
             long duplicates,
-            Map<Integer, Gaps.Gap> gaps) {
+            Map<Integer, Stall> gaps) {
         /** Returns the number of attempts. */
         public long sent() {
             return acknowledged + failed + indeterminate;
         }
 
-        public Gaps.Gap longestGap() {
-            return gaps.get(Gaps.Gap.WHOLE_TOPIC);
+        public Stall longestGap() {
+            return gaps.get(Stall.ALL_PARTITIONS);
         }
 
-        public List<Gaps.Gap> partitionGaps() {
+        public List<Stall> partitionGaps() {
             return gaps.values().stream().filter(gap -> gap.partition() >= 0).toList();
-        }
-    }
-
-    /**
-     * Measures the gaps after the first acknowledgement. The topic's gaps run from one acknowledgement to the next. A
-     * partition has a gap only while a record is waiting, because an idle partition isn't an outage.
-     */
-    public static final class Gaps {
-        final SortedMap<Integer, Long> waitingSinceUs = new TreeMap<>();
-        final SortedMap<Integer, Gap> longest = new TreeMap<>();
-        private final Map<Integer, Integer> inFlight = new HashMap<>();
-        long firstAckUs;
-        private long lastAckUs;
-
-        public void sent(int partition, long nowUs) {
-            inFlight.merge(partition, 1, Integer::sum);
-            waitingSinceUs.putIfAbsent(partition, nowUs);
-        }
-
-        /** The producer's own pause isn't a gap, unless a record has been waiting for Kafka meanwhile. */
-        void resumed(long nowUs) {
-            if (lastAckUs != 0 && waitingSinceUs.isEmpty()) {
-                lastAckUs = nowUs;
-            }
-        }
-
-        /** If an attempt ends without an acknowledgement, its partition keeps waiting. */
-        public void unresolved(int partition) {
-            inFlight.merge(partition, -1, Integer::sum);
-        }
-
-        /** Returns the gaps of the topic and of the partition that this acknowledgement ends. */
-        public List<Gap> acknowledged(int partition, long nowUs) {
-            List<Gap> ended = until(nowUs, Set.of(partition));
-            if (lastAckUs == 0) {
-                firstAckUs = nowUs;
-            }
-            lastAckUs = nowUs;
-
-            if (inFlight.merge(partition, -1, Integer::sum) > 0) {
-                waitingSinceUs.put(partition, nowUs);
-            } else {
-                waitingSinceUs.remove(partition);
-            }
-            return ended;
-        }
-
-        public SortedMap<Integer, Gap> longest() {
-            return new TreeMap<>(longest);
-        }
-
-        /** Returns the gaps that are still open at the end of the run. */
-        List<Gap> end(long nowUs) {
-            return waitingSinceUs.isEmpty() ? List.of() : until(nowUs, waitingSinceUs.keySet());
-        }
-
-        private List<Gap> until(long nowUs, Set<Integer> partitions) {
-            List<Gap> gaps = new ArrayList<>(1 + partitions.size());
-            if (lastAckUs != 0) {
-                gaps.add(measure(Gap.WHOLE_TOPIC, lastAckUs, nowUs));
-                for (int partition : partitions) {
-                    gaps.add(measure(partition, Math.max(waitingSinceUs.get(partition), firstAckUs), nowUs));
-                }
-            }
-            return gaps;
-        }
-
-        private Gap measure(int partition, long fromUs, long toUs) {
-            Gap gap = new Gap(partition, Instant.EPOCH.plus(fromUs, MICROS), Duration.of(toUs - fromUs, MICROS));
-            longest.merge(partition, gap, (a, b) -> b.length.compareTo(a.length) > 0 ? b : a);
-            return gap;
-        }
-
-        /** A period without acknowledgements. */
-        public record Gap(int partition, Instant from, Duration length) {
-            static final int WHOLE_TOPIC = -1;
-        }
-    }
-
-    /**
-     * A period in which some partitions acknowledge no record. The gaps exclude the part of a wait that precedes the
-     * producer's first acknowledgement.
-     */
-    public record Stall(Phase phase, Duration longestWait, Duration beforeFirstAck, List<Integer> partitions) {
-        public enum Phase {
-            ONGOING,
-            ENDED
-        }
-    }
-
-    /** Joins overlapping waits into one stall. It shares the gaps' clock readings, so it agrees with the summary. */
-    static final class StallDetector {
-        private final Gaps gaps;
-        private final long limitUs;
-        private final Set<Integer> stalledPartitions = new TreeSet<>();
-        private boolean isStalled;
-        private long lastRecoveryUs;
-        private long longestFromUs;
-        private long longestUs;
-
-        StallDetector(Gaps gaps, Duration limit) {
-            this.gaps = gaps;
-            limitUs = MICROSECONDS.convert(limit);
-        }
-
-        /** Call this before {@link Gaps#acknowledged}, which forgets when the wait began. */
-        void acknowledged(int partition, long nowUs) {
-            long waitedUs = isStalled ? nowUs - gaps.waitingSinceUs.get(partition) : 0;
-            if (waitedUs > limitUs) {
-                lastRecoveryUs = nowUs;
-                stalledPartitions.add(partition);
-            }
-            if (waitedUs > longestUs) {
-                longestUs = waitedUs;
-                longestFromUs = nowUs - waitedUs;
-            }
-        }
-
-        /** Returns a stall when it begins, when it spreads, and when every wait that overlaps it has ended. */
-        Optional<Stall> poll(long nowUs) {
-            long oldestUs = gaps.waitingSinceUs.values().stream().reduce(nowUs, Math::min);
-            boolean hasSpread = false;
-            for (var waiting : gaps.waitingSinceUs.entrySet()) {
-                hasSpread |= nowUs - waiting.getValue() > limitUs && stalledPartitions.add(waiting.getKey());
-            }
-            List<Integer> partitions = List.copyOf(stalledPartitions);
-
-            if (!isStalled && nowUs - oldestUs > limitUs) {
-                isStalled = true;
-                lastRecoveryUs = oldestUs + 1;
-                longestUs = 0;
-
-            } else if (isStalled && oldestUs >= lastRecoveryUs) {
-                isStalled = false;
-                stalledPartitions.clear();
-                Duration excluded = Duration.of(Math.max(0, gaps.firstAckUs - longestFromUs), MICROS);
-                return Optional.of(new Stall(Stall.Phase.ENDED, Duration.of(longestUs, MICROS), excluded, partitions));
-            }
-
-            Duration wait = Duration.of(nowUs - oldestUs, MICROS);
-            return hasSpread
-                    ? Optional.of(new Stall(Stall.Phase.ONGOING, wait, Duration.ZERO, partitions))
-                    : Optional.empty();
         }
     }
 
@@ -1342,11 +1200,12 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
     public static class SendEvents implements SendListener {
-        private static final int MIN_STALL_RECORDS = 3;
-
         private final SendSettings settings;
         private final EventSink sink;
         private final OutputQueue queue = new OutputQueue();
+
+        /** Several runs may be given the same IDs, so the writer's name is always a new one. */
+        private final String writer = SendSettings.Identity.newProducerId();
 
         public SendEvents(SendSettings settings, EventSink sink) {
             this.settings = settings;
@@ -1388,29 +1247,27 @@ public class ResilientProducer implements Callable<Integer> {
                         r.latencyUs(),
                         r.producer(),
                         type,
-                        text);
+                        text,
+                        writer);
                 sink.emit("send-error", event);
             } else if (r.outcome() == Outcome.ACKNOWLEDGED) {
                 var ack = new AckEvent(
-                        r.seq(), r.attempt(), outcome, topic, r.partition(), r.offset(), r.latencyUs(), r.producer());
+                        r.seq(),
+                        r.attempt(),
+                        outcome,
+                        topic,
+                        r.partition(),
+                        r.offset(),
+                        r.latencyUs(),
+                        r.producer(),
+                        writer);
                 sink.emit("ack", ack);
             }
         }
 
-        /**
-         * The whole topic's gap includes the time between two records, so it must exceed what the schedule explains.
-         */
         @Override
-        public void onGap(Gaps.Gap gap, Stall.Phase phase) {
-            long ms = gap.length().toMillis();
-            boolean isScheduled = gap.partition() == Gaps.Gap.WHOLE_TOPIC
-                    && ms < MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond();
-            if (ms >= StallDiagnosis.MIN_STALL_MS && !isScheduled) {
-                String from = gap.from().toString();
-                sink.emit(
-                        "stall",
-                        new StallEvent(settings.topic(), gap.partition(), from, ms, phase == Stall.Phase.ENDED));
-            }
+        public void onCoverage(Coverage coverage, int partitions) {
+            coverage.emit(new Coverage.Writer(writer, settings.topic(), partitions, null), sink);
         }
 
         @Override
@@ -1447,7 +1304,8 @@ public class ResilientProducer implements Callable<Integer> {
                 int partition,
                 long offset,
                 long latencyUs,
-                String producer) {}
+                String producer,
+                String writer) {}
 
         record SendErrorEvent(
                 long seq,
@@ -1459,21 +1317,14 @@ public class ResilientProducer implements Callable<Integer> {
                 long latencyUs,
                 String producer,
                 String error,
-                String message) {}
-
-        record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
+                String message,
+                String writer) {}
     }
 
     /** Prints the records to stdout, and the notices and the summary to stderr. */
     static final class SendReport extends SendEvents {
         /** Above this rate, one line per second replaces the lines for the records. */
         private static final int MAX_LINES_PER_SECOND = 1_000;
-
-        private static final int MAX_LISTED_PARTITIONS = 16;
-        private static final long NOTICE_DELAY_MS = 1_500;
-
-        /** By default, the metadata shows the effect of a dead broker only after nine seconds. */
-        private static final long SECOND_LOOK_DELAY_MS = 11_000;
 
         private final Output output;
         private final SendSettings settings;
@@ -1483,16 +1334,11 @@ public class ResilientProducer implements Callable<Integer> {
         /** Without its partition, a late record looks reordered. Programs rely on the piped lines, though. */
         private final boolean showsPartition;
 
+        private final StallNotices stallNotices;
         private Clients clients;
         private volatile Optional<String> clientFinding = Optional.empty();
-        private volatile Stall currentStall;
-        private volatile String reportedState;
-        private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
         private volatile boolean isPipeClosed;
         private boolean hasReportedSlowEvents;
-        private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
-        private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
-        private CompletableFuture<?> stallNotice = stallCause;
         private volatile SendResult lastError;
         private volatile boolean hasOverdueRecord;
         private Reading start;
@@ -1515,6 +1361,7 @@ public class ResilientProducer implements Callable<Integer> {
             topic = settings.topic();
             printsEachRecord = !output.json && settings.pace().recordsPerSecond() <= MAX_LINES_PER_SECOND;
             showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
+            stallNotices = new StallNotices(output, topic, settings.delivery().sendTimeout(), this::findCause);
             output.writer = this::writeLater;
         }
 
@@ -1597,74 +1444,15 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         @Override
-        public void onStall(Stall stall) {
-            if (stall.phase() == Stall.Phase.ENDED) {
-                reportEnd(stall);
-                currentStall = null;
-                return;
-            }
-
-            boolean isNew = currentStall == null;
-            currentStall = stall;
-            if (isNew) {
-                prepareNotice(stall.longestWait());
-            }
-        }
-
-        /**
-         * The search for the cause has its own thread, because it would delay the ledger for seconds. The partitions
-         * take turns, so the notice also waits a moment for others that are about to stall.
-         */
-        private void prepareNotice(Duration firstWait) {
-            Instant since = Instant.now().minus(firstWait);
-            Executor newThread = task -> Daemons.start("stall-cause", task);
-            stallCause = CompletableFuture.supplyAsync(() -> " " + findCause(), newThread)
-                    .exceptionally(e -> "");
-            noticeDelay = new CompletableFuture<Void>().completeOnTimeout(null, NOTICE_DELAY_MS, MILLISECONDS);
-            stallNotice = stallCause.thenAcceptBoth(noticeDelay, (cause, elapsed) -> {
-                String names = namesOf(currentStall);
-                reportedState = names + "." + cause;
-                output.say(
-                        "Writes stalled: %s acknowledged no record for at least %s, starting at %s.%s",
-                        names, seconds(firstWait), Output.timestamp(since), cause);
-            });
-
-            Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
-            secondLook = CompletableFuture.supplyAsync(this::findCause, later);
-            secondLook.thenAcceptBoth(stallNotice, (cause, printed) -> reportChange(cause));
-        }
-
-        private void reportChange(String cause) {
-            Stall stall = currentStall;
-            if (stall != null && !reportedState.equals(namesOf(stall) + ". " + cause)) {
-                output.say("The stall continues in %s. %s", namesOf(stall), cause);
+        public void onCoverage(Coverage coverage, int partitions) {
+            super.onCoverage(coverage, partitions);
+            if (settings.delivery().mode() == SendSettings.Mode.RESILIENT) {
+                stallNotices.accept(coverage);
             }
         }
 
         private String findCause() {
             return StallDiagnosis.explain(clients, List.of(topic), clientFinding);
-        }
-
-        private String namesOf(Stall stall) {
-            String numbers = Phrases.firstOf(stall.partitions(), MAX_LISTED_PARTITIONS);
-            return (stall.partitions().size() == 1 ? "partition " : "partitions ") + numbers + " of " + topic;
-        }
-
-        private void reportEnd(Stall stall) {
-            flushStallNotice();
-            String wait = seconds(stall.longestWait());
-            String excluded = " The summary excludes the " + seconds(stall.beforeFirstAck())
-                    + " before the producer's first acknowledgement.";
-            output.say("The stall has ended. The longest wait was " + wait + ". It affected " + namesOf(stall) + "."
-                    + (stall.beforeFirstAck().isZero() ? "" : excluded));
-        }
-
-        /** If the cause hasn't been found yet, this prints the notice without it. */
-        private void flushStallNotice() {
-            secondLook.cancel(false);
-            stallCause.complete("");
-            noticeDelay.complete(null);
-            stallNotice.join();
         }
 
         @Override
@@ -1685,7 +1473,7 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Prints the summary, and fails if every send has failed. */
         void conclude(SendSummary summary) {
-            flushStallNotice();
+            stallNotices.flush();
 
             boolean hasResent = summary.sent() > summary.messages();
             String attempts = hasResent ? " (" + Phrases.countOf(summary.sent(), "attempt") + ")" : "";
@@ -1698,7 +1486,7 @@ public class ResilientProducer implements Callable<Integer> {
                         + " duplicates. With a ledger, check-delivery counts them all.");
             }
 
-            if (!summary.gaps().isEmpty()) {
+            if (summary.acknowledged() > 0) {
                 reportLongestStalls(summary);
             }
 
@@ -1709,19 +1497,21 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private void reportLongestStalls(SendSummary summary) {
-            List<Gaps.Gap> gaps = new ArrayList<>(summary.partitionGaps());
-            if (gaps.size() > MAX_LISTED_PARTITIONS) {
-                gaps.sort(Comparator.comparing(Gaps.Gap::length).reversed());
+            List<Stall> gaps = new ArrayList<>(summary.partitionGaps());
+            if (gaps.size() > StallNotices.MAX_LISTED_PARTITIONS) {
+                gaps.sort(Comparator.comparing(Stall::length).reversed());
             }
             List<String> stalls = gaps.stream()
-                    .map(gap -> gap.partition() + ": " + seconds(gap.length()))
+                    .map(gap -> gap.partition() + ": " + StallNotices.seconds(gap.length()))
                     .toList();
 
-            Gaps.Gap whole = summary.longestGap();
-            output.say("The longest time without an acknowledgement from any partition was " + seconds(whole.length())
-                    + ", starting at "
-                    + whole.from() + ". Longest stall per partition (excluding the wait for the producer's first"
-                    + " acknowledgement): " + Phrases.firstOf(stalls, MAX_LISTED_PARTITIONS) + ".");
+            Stall whole = summary.longestGap();
+            output.say(
+                    "The longest wait in which no partition acknowledged a record was %s, starting at %s. The longest"
+                            + " wait of each partition was %s.",
+                    StallNotices.seconds(whole.length()),
+                    Output.timestamp(whole.from()),
+                    Phrases.firstOf(stalls, StallNotices.MAX_LISTED_PARTITIONS));
         }
 
         /** A full buffer is a TimeoutException too. A record that outlasts every timeout is aborted instead. */
@@ -1739,8 +1529,110 @@ public class ResilientProducer implements Callable<Integer> {
                     error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
             return isDenied ? TopicStart.missingPermission(topic) : error.getMessage();
         }
+    }
 
-        private static String seconds(Duration length) {
+    /** Announces a long stall and its end. Stalls of several partitions that overlap share their notices. */
+    static final class StallNotices {
+        static final int MAX_LISTED_PARTITIONS = 16;
+        private static final long NOTICE_DELAY_MS = 1_500;
+
+        /** By default, the metadata shows the effect of a dead broker only after nine seconds. */
+        private static final long SECOND_LOOK_DELAY_MS = 11_000;
+
+        private final Output output;
+        private final String topic;
+        private final Duration limit;
+        private final Supplier<String> findCause;
+        private final Set<Integer> partitions = new ConcurrentSkipListSet<>();
+        private Duration longest = Duration.ZERO;
+        private Instant latestEnd = Instant.MIN;
+        private volatile String reportedState;
+        private CompletableFuture<String> secondLook = new CompletableFuture<>();
+        private CompletableFuture<String> cause = CompletableFuture.completedFuture("");
+        private CompletableFuture<Void> delay = CompletableFuture.completedFuture(null);
+        private CompletableFuture<?> notice = cause;
+
+        /** @param limit a shorter stall isn't announced */
+        StallNotices(Output output, String topic, Duration limit, Supplier<String> findCause) {
+            this.output = output;
+            this.topic = topic;
+            this.limit = limit;
+            this.findCause = findCause;
+        }
+
+        void accept(Coverage coverage) {
+            List<Stall> stalls = Stream.concat(coverage.stalls().stream(), coverage.waiting().stream())
+                    .filter(stall -> stall.partition() >= 0)
+                    .sorted(Comparator.comparing(Stall::from))
+                    .toList();
+            stalls.stream().filter(stall -> stall.length().compareTo(limit) > 0).forEach(this::add);
+
+            boolean continues = stalls.stream()
+                    .anyMatch(stall -> !stall.hasEnded() && stall.from().isBefore(latestEnd));
+            if (!partitions.isEmpty() && !continues) {
+                flush();
+                output.say("The stall has ended. The longest wait was %s. It affected %s.", seconds(longest), names());
+                partitions.clear();
+                longest = Duration.ZERO;
+            }
+        }
+
+        private void add(Stall stall) {
+            boolean isFirst = partitions.isEmpty();
+            partitions.add(stall.partition());
+            if (stall.length().compareTo(longest) > 0) {
+                longest = stall.length();
+            }
+
+            Instant end = stall.from().plus(stall.length());
+            latestEnd = end.isAfter(latestEnd) ? end : latestEnd;
+            if (isFirst) {
+                prepareNotice(stall);
+            }
+        }
+
+        /**
+         * The search for the cause has its own thread, because it would delay the ledger for seconds. The partitions
+         * take turns, so the notice also waits a moment for others that are about to stall.
+         */
+        private void prepareNotice(Stall first) {
+            Executor newThread = task -> Daemons.start("stall-cause", task);
+            cause = CompletableFuture.supplyAsync(() -> " " + findCause.get(), newThread)
+                    .exceptionally(e -> "");
+            delay = new CompletableFuture<Void>().completeOnTimeout(null, NOTICE_DELAY_MS, MILLISECONDS);
+            notice = cause.thenAcceptBoth(delay, (found, elapsed) -> {
+                String names = names();
+                reportedState = names + "." + found;
+                output.say(
+                        "Writes stalled: %s acknowledged no record for at least %s, starting at %s.%s",
+                        names, seconds(first.length()), Output.timestamp(first.from()), found);
+            });
+
+            Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
+            secondLook = CompletableFuture.supplyAsync(findCause, later);
+            secondLook.thenAcceptBoth(notice, (found, printed) -> reportChange(found));
+        }
+
+        private void reportChange(String found) {
+            if (!partitions.isEmpty() && !reportedState.equals(names() + ". " + found)) {
+                output.say("The stall continues in %s. %s", names(), found);
+            }
+        }
+
+        /** If the cause hasn't been found yet, this prints the notice without it. */
+        void flush() {
+            secondLook.cancel(false);
+            cause.complete("");
+            delay.complete(null);
+            notice.join();
+        }
+
+        private String names() {
+            String numbers = Phrases.firstOf(List.copyOf(partitions), MAX_LISTED_PARTITIONS);
+            return (partitions.size() == 1 ? "partition " : "partitions ") + numbers + " of " + topic;
+        }
+
+        static String seconds(Duration length) {
             return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
         }
     }
@@ -1749,9 +1641,6 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
     public static final class StallDiagnosis {
-        /** A shorter wait is normal latency, not a stall. */
-        public static final long MIN_STALL_MS = 200;
-
         /** A notice about the stall is waiting, so the search gets less time than other steps. */
         private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
 
@@ -2408,6 +2297,10 @@ public class ResilientProducer implements Callable<Integer> {
         private static final long TICK_NANOS = 100_000_000;
         private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
 
+        /** A busy machine or a garbage collection can delay a tick, but hardly for this long. */
+        private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
+
+        private static long resumedNanos = Long.MIN_VALUE;
         private static long readNanos = System.nanoTime();
         private static long awakeNanos;
 
@@ -2419,8 +2312,18 @@ public class ResilientProducer implements Callable<Integer> {
         public static synchronized long nanoTime() {
             long nowNanos = System.nanoTime();
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
+            if (nowNanos - readNanos > MIN_SUSPENSION_NANOS) {
+                resumedNanos = nowNanos;
+            }
+
             readNanos = nowNanos;
             return awakeNanos;
+        }
+
+        /** Returns the System.nanoTime() at which the latest suspension has ended, or Long.MIN_VALUE. */
+        public static synchronized long resumedNanos() {
+            nanoTime();
+            return resumedNanos;
         }
     }
 
@@ -3253,6 +3156,84 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /**
+     * What one writer has seen of one topic in an interval. Its intervals follow each other without a hole. A partition
+     * that neither acknowledged nor stalled at some time wasn't being written to.
+     *
+     * @param number counts the writer's intervals from 1
+     * @param slowest the longest time that a single record has waited, with or without an outcome
+     * @param stalls the stalls whose measurement was completed in this interval
+     * @param stallsSoFar the number of such stalls in all intervals
+     * @param waiting the stalls that still last
+     */
+    public record Coverage(
+            long number,
+            boolean isLast,
+            Instant from,
+            Duration length,
+            Duration slowest,
+            List<Span> acknowledged,
+            List<Stall> stalls,
+            long stallsSoFar,
+            List<Stall> waiting) {
+        /**
+         * A time in which a partition's acknowledgements followed each other too closely to hide a stall. The times
+         * count
+         * from the start of the interval.
+         */
+        public record Span(int partition, long firstMs, long lastMs) {}
+
+        /**
+         * @param partitions the number of partitions in the topic, or 0 if it is unknown
+         * @param run the ID of a load test, or null
+         */
+        public record Writer(String name, String topic, int partitions, String run) {}
+
+        /** Writes a {@code stall} event for each completed stall, and then the {@code coverage} event. */
+        public void emit(Writer writer, EventSink sink) {
+            for (Stall stall : stalls) {
+                Map<String, Object> fields = fieldsOf(stall);
+                fields.put("ended", stall.hasEnded());
+                sink.emit("stall", named(writer, fields));
+            }
+
+            var fields = Output.ordered("number", number, "last", isLast, "from", Output.timestamp(from));
+            fields.put("ms", length.toMillis());
+            fields.put("partitions", writer.partitions);
+            fields.put("slowestMs", slowest.toMillis());
+            fields.put("stalls", stallsSoFar);
+            fields.put(
+                    "acknowledged", acknowledged.stream().map(Coverage::rowOf).toList());
+            fields.put("waiting", waiting.stream().map(Coverage::fieldsOf).toList());
+            sink.emit("coverage", named(writer, fields));
+        }
+
+        private static Map<String, Object> named(Writer writer, Map<String, Object> fields) {
+            Map<String, Object> event = Output.ordered("writer", writer.name, "topic", writer.topic);
+            event.putAll(fields);
+            if (writer.run != null) {
+                event.put("run", writer.run);
+            }
+
+            return event;
+        }
+
+        private static Map<String, Object> fieldsOf(Stall stall) {
+            String from = Output.timestamp(stall.from());
+            return Output.ordered(
+                    "partition",
+                    stall.partition(),
+                    "from",
+                    from,
+                    "ms",
+                    stall.length().toMillis());
+        }
+
+        private static List<Long> rowOf(Span span) {
+            return List.of((long) span.partition, span.firstMs, span.lastMs);
+        }
+    }
+
     /** Creates threads that don't keep the JVM alive. */
     public static final class Daemons {
         /** The common pool has one thread on a small machine, so a task that may block gets its own. */
@@ -3406,15 +3387,24 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    /**
+     * Appends events to a file that several commands may share. Each line takes one write, so lines never mix. The
+     * lines of
+     * one command are numbered, so that a reader can tell if some are missing.
+     */
     public static final class EventFile {
         /** Opening the file again from time to time lets the user rotate it. */
         private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
 
+        private final String process = HexFormat.of().toHexDigits(new SplittableRandom().nextLong(), 12);
         private OutputStream stream;
         private long openedNanos;
+        private long lines;
 
-        synchronized void appendLine(File file, String line) throws IOException {
+        synchronized void append(File file, String event) throws IOException {
+            String line =
+                    event.substring(0, event.length() - 1) + ",\"process\":\"" + process + "\",\"line\":" + ++lines;
+            boolean needsBreak = false;
             if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
                 // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
                 try (OutputStream previous = stream) {
@@ -3422,8 +3412,22 @@ public class ResilientProducer implements Callable<Integer> {
                     stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
                     openedNanos = System.nanoTime();
                 }
+                needsBreak = endsInsideLine(file);
             }
-            stream.write((line + "\n").getBytes(UTF_8));
+
+            stream.write(((needsBreak ? "\n" : "") + line + "}\n").getBytes(UTF_8));
+        }
+
+        /** A command that is killed, or finds the disk full, can leave half a line. */
+        private static boolean endsInsideLine(File file) throws IOException {
+            if (!file.isFile() || !file.canRead() || file.length() == 0) {
+                return false;
+            }
+
+            try (RandomAccessFile content = new RandomAccessFile(file, "r")) {
+                content.seek(Math.max(0, content.length() - 1));
+                return content.read() != '\n';
+            }
         }
 
         /** A later line opens the file again. */
@@ -4524,7 +4528,7 @@ public class ResilientProducer implements Callable<Integer> {
                 out.println(masked);
             }
             if (events != null) {
-                eventFile.appendLine(events, masked);
+                eventFile.append(events, masked);
             }
         }
 
@@ -4552,6 +4556,15 @@ public class ResilientProducer implements Callable<Integer> {
             } catch (IOException | UnsupportedOperationException e) {
                 return OptionalInt.empty();
             }
+        }
+
+        /** Returns the fields of an event or a JSON line, in the given order. */
+        public static Map<String, Object> ordered(Object... namesAndValues) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < namesAndValues.length; i += 2) {
+                fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+            }
+            return fields;
         }
     }
 
@@ -5287,6 +5300,342 @@ public class ResilientProducer implements Callable<Integer> {
 
         private boolean mayBeIn(String text) {
             return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+        }
+    }
+
+    /**
+     * A time in which a record was waiting, and its partition acknowledged nothing.
+     *
+     * @param hasEnded false if the stall outlasted the measurement, so that its length is a lower bound
+     */
+    public record Stall(int partition, Instant from, Duration length, boolean hasEnded) {
+        /** A shorter wait is normal latency. */
+        public static final long MIN_MS = 200;
+
+        /** No partition of the topic acknowledged anything. */
+        public static final int ALL_PARTITIONS = -1;
+
+        /** The client chose the partition, and reveals it only with the record's outcome. */
+        public static final int UNKNOWN_PARTITION = -2;
+    }
+
+    /**
+     * Turns the sends to one topic and their outcomes into stalls. A partition's stall starts when a record begins to
+     * wait,
+     * but not before the partition's previous acknowledgement. It lasts until the next one, even if that record fails.
+     *
+     * <p>Two kinds of waits say nothing about the cluster, and don't count: the start of the client, and the time in
+     * which
+     * this process was suspended.
+     */
+    public static final class StallMeter {
+        private static final long MIN_STALL_NANOS = MILLISECONDS.toNanos(Stall.MIN_MS);
+        private static final long INTERVAL_NANOS = SECONDS.toNanos(1);
+        private static final long COHORT_NANOS = MILLISECONDS.toNanos(10);
+
+        /** A longer wait for the first acknowledgement is more than the start of a client. */
+        private static final long MAX_START_NANOS = SECONDS.toNanos(5);
+
+        private static final long LONG_AGO = Long.MIN_VALUE;
+        private static final long NEVER = Long.MAX_VALUE;
+
+        private final LongFunction<Instant> wallClock;
+        private final LongSupplier resumedNanos;
+        private final Map<Integer, Cohort> newestCohorts = new ConcurrentHashMap<>();
+        private final Queue<Cohort> cohorts = new ConcurrentLinkedQueue<>();
+        private final Lane all = new Lane(Stall.ALL_PARTITIONS);
+        private final List<Lane> lanes = new ArrayList<>();
+        private final List<Coverage.Span> spans = new ArrayList<>();
+        private final List<Stall> stalls = new ArrayList<>();
+        private List<Stall> reportedAsWaiting = List.of();
+        private long startedNanos = LONG_AGO;
+        private volatile long intervalStartNanos;
+        private long slowestNanos;
+        private long intervals;
+        private long stallCount;
+
+        private StallMeter(long startNanos, LongFunction<Instant> wallClock, LongSupplier resumedNanos) {
+            intervalStartNanos = startNanos;
+            this.wallClock = wallClock;
+            this.resumedNanos = resumedNanos;
+        }
+
+        /** Returns a meter that starts now, and takes the times of System.nanoTime(). */
+        public static StallMeter live() {
+            AwakeClock.nanoTime();
+            LongFunction<Instant> wallClock = nanos -> Instant.now().minusNanos(System.nanoTime() - nanos);
+            return new StallMeter(System.nanoTime(), wallClock, AwakeClock::resumedNanos);
+        }
+
+        /** Counts the waiting records that were sent at about the same time, so that a send needs no lock. */
+        public static final class Cohort {
+            private final int partition;
+            private final long sentNanos;
+            private final AtomicInteger waiting = new AtomicInteger();
+
+            private Cohort(int partition, long sentNanos) {
+                this.partition = partition;
+                this.sentNanos = sentNanos;
+            }
+
+            /** Call this once for each record that has got its outcome. */
+            public void leave() {
+                waiting.decrementAndGet();
+            }
+        }
+
+        /** Registers a waiting record, so that its stall is known while it lasts. The partition may be unknown. */
+        public Cohort sent(int partition, long sentNanos) {
+            Cohort cohort = newestCohorts.get(partition);
+            if (cohort == null || Math.abs(sentNanos - cohort.sentNanos) > COHORT_NANOS) {
+                cohort = new Cohort(partition, sentNanos);
+                newestCohorts.put(partition, cohort);
+                cohorts.add(cohort);
+            }
+
+            cohort.waiting.incrementAndGet();
+            return cohort;
+        }
+
+        public synchronized void acknowledged(int partition, long sentNanos, long nowNanos) {
+            if (all.lastAckNanos == LONG_AGO && nowNanos - Math.min(sentNanos, all.failedNanos) <= MAX_START_NANOS) {
+                startedNanos = nowNanos;
+            }
+
+            noteWait(sentNanos, nowNanos);
+            all.acknowledged(sentNanos, nowNanos);
+            laneOf(partition).acknowledged(sentNanos, nowNanos);
+        }
+
+        /** The partition is negative if the client rejected the record before it had chosen one. */
+        public synchronized void failed(int partition, long sentNanos, long nowNanos) {
+            noteWait(sentNanos, nowNanos);
+            all.failedNanos = Math.min(all.failedNanos, sentNanos);
+            if (partition >= 0) {
+                Lane lane = laneOf(partition);
+                lane.failedNanos = Math.min(lane.failedNanos, sentNanos);
+            }
+        }
+
+        public boolean isDue(long nowNanos) {
+            return nowNanos - intervalStartNanos >= INTERVAL_NANOS;
+        }
+
+        /** Ends the current interval. */
+        public synchronized Coverage report(long nowNanos) {
+            return endInterval(nowNanos, false);
+        }
+
+        /** Ends the measurement. The stalls that still last are completed as they are. */
+        public synchronized Coverage finish(long nowNanos) {
+            return endInterval(nowNanos, true);
+        }
+
+        /** Returns the longest wait of each partition and of the whole topic, even if it was too short for a stall. */
+        public synchronized SortedMap<Integer, Stall> longest() {
+            SortedMap<Integer, Stall> longest = new TreeMap<>();
+            for (Lane lane : lanesAndAll()) {
+                if (lane.longest != null) {
+                    longest.put(lane.partition, lane.longest);
+                }
+            }
+
+            return longest;
+        }
+
+        private Coverage endInterval(long nowNanos, boolean isLast) {
+            // A suspension interrupts the measurement of a stall, so its last report is all that is known.
+            if (resumedNanos.getAsLong() > intervalStartNanos) {
+                stalls.addAll(reportedAsWaiting);
+            }
+
+            List<Stall> waiting = findWaiting(nowNanos);
+            if (isLast) {
+                stalls.addAll(waiting);
+                lanesAndAll().forEach(lane -> lane.noteOpenWait(waiting));
+            }
+
+            reportedAsWaiting = isLast ? List.of() : waiting;
+            stallCount += stalls.size();
+            lanes.forEach(Lane::endSpan);
+            Coverage coverage = new Coverage(
+                    ++intervals,
+                    isLast,
+                    wallClock.apply(intervalStartNanos),
+                    Duration.ofNanos(Math.max(0, nowNanos - intervalStartNanos)),
+                    Duration.ofNanos(slowestNanos),
+                    List.copyOf(spans),
+                    List.copyOf(stalls),
+                    stallCount,
+                    reportedAsWaiting);
+
+            intervalStartNanos = nowNanos;
+            slowestNanos = 0;
+            spans.clear();
+            stalls.clear();
+            return coverage;
+        }
+
+        private List<Stall> findWaiting(long nowNanos) {
+            newestCohorts.values().removeIf(cohort -> isDone(cohort, nowNanos));
+            cohorts.removeIf(cohort -> isDone(cohort, nowNanos) && newestCohorts.get(cohort.partition) != cohort);
+
+            Map<Integer, Long> oldestSends = new HashMap<>();
+            for (Cohort cohort : cohorts) {
+                if (cohort.waiting.get() > 0) {
+                    noteWait(cohort.sentNanos, nowNanos);
+                    oldestSends.merge(cohort.partition, cohort.sentNanos, Math::min);
+                    oldestSends.merge(Stall.ALL_PARTITIONS, cohort.sentNanos, Math::min);
+                }
+            }
+
+            oldestSends.keySet().stream().filter(partition -> partition >= 0).forEach(this::laneOf);
+            Map<Integer, Long> starts = new TreeMap<>();
+            for (Lane lane : lanesAndAll()) {
+                long sentNanos = Math.min(lane.failedNanos, oldestSends.getOrDefault(lane.partition, NEVER));
+                starts.put(lane.partition, Math.max(lane.lastAckNanos, sentNanos));
+            }
+            starts.put(Stall.UNKNOWN_PARTITION, startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)));
+
+            List<Stall> waiting = new ArrayList<>();
+            starts.forEach((partition, start) -> {
+                if (start != NEVER && nowNanos - counted(start, nowNanos) >= MIN_STALL_NANOS) {
+                    waiting.add(stall(partition, counted(start, nowNanos), nowNanos, false));
+                }
+            });
+            return waiting;
+        }
+
+        private static boolean isDone(Cohort cohort, long nowNanos) {
+            return cohort.waiting.get() == 0 && nowNanos - cohort.sentNanos > INTERVAL_NANOS;
+        }
+
+        /** A partition acknowledges in order, so the record isn't in one that has acknowledged a later record. */
+        private long startInUnknownLane(Long sentNanos) {
+            if (sentNanos == null) {
+                return NEVER;
+            }
+
+            return lanes.stream()
+                    .filter(lane -> lane.newestAckedSendNanos <= sentNanos + COHORT_NANOS)
+                    .mapToLong(lane -> lane.lastAckNanos)
+                    .reduce(sentNanos, Math::max);
+        }
+
+        private void noteWait(long sentNanos, long nowNanos) {
+            if (nowNanos - sentNanos > slowestNanos) {
+                slowestNanos = Math.max(slowestNanos, nowNanos - counted(sentNanos, nowNanos));
+            }
+        }
+
+        /** Returns the time from which a wait counts. */
+        private long counted(long fromNanos, long toNanos) {
+            boolean mayHaveSlept = toNanos - fromNanos >= MIN_STALL_NANOS;
+            long awakeNanos = mayHaveSlept ? resumedNanos.getAsLong() : LONG_AGO;
+            return Math.min(toNanos, Math.max(fromNanos, Math.max(startedNanos, awakeNanos)));
+        }
+
+        private Stall stall(int partition, long fromNanos, long toNanos, boolean hasEnded) {
+            return new Stall(partition, wallClock.apply(fromNanos), Duration.ofNanos(toNanos - fromNanos), hasEnded);
+        }
+
+        private Lane laneOf(int partition) {
+            while (lanes.size() <= partition) {
+                lanes.add(new Lane(lanes.size()));
+            }
+
+            return lanes.get(partition);
+        }
+
+        private List<Lane> lanesAndAll() {
+            List<Lane> both = new ArrayList<>(lanes);
+            both.addFirst(all);
+            return both;
+        }
+
+        /** The acknowledgements of one partition, or of all partitions together. */
+        private final class Lane {
+            private final int partition;
+            private long lastAckNanos = LONG_AGO;
+            private long newestAckedSendNanos = LONG_AGO;
+
+            /** When the oldest record was sent that has failed since the last acknowledgement. */
+            private long failedNanos = NEVER;
+
+            private long spanStartNanos = NEVER;
+
+            // This is the latest silence that could contain a stall, and the part of it in which a record has waited.
+            private long silentFromNanos;
+            private long silentToNanos;
+            private long waitedFromNanos;
+            private Stall stall;
+
+            private long longestNanos = -1;
+            private Stall longest;
+
+            Lane(int partition) {
+                this.partition = partition;
+            }
+
+            void acknowledged(long sentNanos, long nowNanos) {
+                if (lastAckNanos == LONG_AGO || nowNanos - lastAckNanos >= MIN_STALL_NANOS) {
+                    endSpan();
+                    silentFromNanos = lastAckNanos;
+                    silentToNanos = nowNanos;
+                    waitedFromNanos = nowNanos;
+                    stall = null;
+                }
+
+                // With several clients, the record that has waited longest needn't be the first to be acknowledged.
+                long waitingNanos = Math.min(sentNanos, failedNanos);
+                if (Math.max(waitingNanos, silentFromNanos) < waitedFromNanos) {
+                    waitedFromNanos = Math.max(waitingNanos, silentFromNanos);
+                    measureSilence();
+                }
+
+                noteLength(Math.max(waitingNanos, lastAckNanos), nowNanos);
+                spanStartNanos = Math.min(spanStartNanos, nowNanos);
+                lastAckNanos = Math.max(lastAckNanos, nowNanos);
+                newestAckedSendNanos = Math.max(newestAckedSendNanos, sentNanos);
+                failedNanos = NEVER;
+            }
+
+            private void measureSilence() {
+                long fromNanos = counted(waitedFromNanos, silentToNanos);
+                noteLength(fromNanos, silentToNanos);
+                if (silentToNanos - fromNanos >= MIN_STALL_NANOS) {
+                    if (stall != null) {
+                        stalls.remove(stall);
+                    }
+
+                    stall = stall(partition, fromNanos, silentToNanos, true);
+                    stalls.add(stall);
+                }
+            }
+
+            private void noteLength(long fromNanos, long toNanos) {
+                if (toNanos - fromNanos > longestNanos && toNanos - counted(fromNanos, toNanos) > longestNanos) {
+                    longest = stall(partition, counted(fromNanos, toNanos), toNanos, true);
+                    longestNanos = longest.length().toNanos();
+                }
+            }
+
+            void noteOpenWait(List<Stall> waiting) {
+                waiting.stream()
+                        .filter(open ->
+                                open.partition() == partition && open.length().toNanos() > longestNanos)
+                        .forEach(open -> longest = open);
+            }
+
+            void endSpan() {
+                if (partition >= 0 && spanStartNanos != NEVER) {
+                    long firstMs = NANOSECONDS.toMillis(spanStartNanos - intervalStartNanos);
+                    spans.add(new Coverage.Span(
+                            partition, firstMs, NANOSECONDS.toMillis(lastAckNanos - intervalStartNanos)));
+                }
+
+                spanStartNanos = NEVER;
+            }
         }
     }
 

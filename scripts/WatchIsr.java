@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4b94e179
+// The formatter notices an edit by this checksum: 833e5b1b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -523,6 +523,7 @@ public class WatchIsr implements Callable<Integer> {
                 return latest;
             }
 
+            Instant askedAt = Instant.now();
             long startNanos = System.nanoTime();
             var described = describeTopics(admin, Math.max(timeoutMs, SLOWDOWN_TOLERATED * describeMs));
             describeMs = Await.millisSince(startNanos);
@@ -551,7 +552,7 @@ public class WatchIsr implements Callable<Integer> {
 
             var byCounting = partitions.stream().collect(partitioningBy(partition -> isCounted(partition.topic())));
             described.keySet().removeIf(topic -> !isCounted(topic));
-            latest = new WatchedTopics(described, byCounting.get(true), gaps, byCounting.get(false));
+            latest = new WatchedTopics(described, byCounting.get(true), gaps, byCounting.get(false), askedAt);
             latestBrokers = brokers;
             latestNanos = System.nanoTime();
             return latest;
@@ -1015,12 +1016,14 @@ public class WatchIsr implements Callable<Integer> {
      *
      * @param partitions the same partitions, with their min ISRs and reassignments
      * @param uncounted the partitions of the internal topics, which appear only if they are unusable
+     * @param askedAt when the request was sent, so the partitions were in this state at that time or later
      */
     public record WatchedTopics(
             Map<String, List<TopicPartitionInfo>> described,
             List<PartitionReplicas> partitions,
             Set<Gap> gaps,
-            List<PartitionReplicas> uncounted) {
+            List<PartitionReplicas> uncounted,
+            Instant askedAt) {
         private static final int PARTITIONS_PER_SECOND = 2_000;
         private static final int MAX_PAUSE_MS = 15_000;
 
@@ -1029,7 +1032,7 @@ public class WatchIsr implements Callable<Integer> {
             List<PartitionReplicas> partitions = new ArrayList<>();
             described.forEach(
                     (topic, infos) -> infos.forEach(info -> partitions.add(PartitionReplicas.of(topic, info))));
-            return new WatchedTopics(described, partitions, Set.of(), List.of());
+            return new WatchedTopics(described, partitions, Set.of(), List.of(), Instant.EPOCH);
         }
 
         /** Returns how long to wait before the next request, so that watching a large cluster doesn't burden it. */
@@ -1414,7 +1417,15 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Turns each change into events. */
     public static class IsrEvents implements Watcher.Listener {
+        /** The quorum can seem leaderless for this long after an election, until the brokers' metadata advances. */
+        private static final Duration ELECTION_NOTICE = Duration.ofSeconds(1);
+
         private final EventSink sink;
+        private ReplicaCounts reportedCounts;
+
+        // These are the latest times at which the reported states are known to have held.
+        private Instant countsSeen;
+        private Instant vacancySeen;
 
         public IsrEvents(EventSink sink) {
             this.sink = sink;
@@ -1433,15 +1444,33 @@ public class WatchIsr implements Callable<Integer> {
             if (isKnown
                     && (now.controller() != before.controller()
                             || now.quorum().epoch() != before.quorum().epoch())) {
+                Long unseenMs = now.controller() < 0 ? null : msSince(vacancySeen);
                 sink.emit(
                         "controller",
-                        new ControllerEvent(now.controller(), now.quorum().epoch()));
+                        new ControllerEvent(now.controller(), now.quorum().epoch(), unseenMs));
+                vacancySeen = null;
             }
 
             sink.emit("isr", isrFields(now));
+            reportedCounts = now.total();
+            countsSeen = now.watched().askedAt();
             Set<OfflineEvent> newlyOffline = offline(now);
             newlyOffline.removeAll(offline(before));
             newlyOffline.forEach(partition -> sink.emit("offline", partition));
+        }
+
+        @Override
+        public void onSnapshot(Snapshot now) {
+            if (now.total().equals(reportedCounts)) {
+                countsSeen = now.watched().askedAt();
+            }
+            if (now.quorum().isLeaderless() && now.hasRespondingBroker()) {
+                vacancySeen = Instant.parse(now.ts()).minus(ELECTION_NOTICE);
+            }
+        }
+
+        private static Long msSince(Instant seen) {
+            return seen == null ? null : Duration.between(seen, Instant.now()).toMillis();
         }
 
         Map<String, Object> isrFields(Snapshot now) {
@@ -1470,6 +1499,7 @@ public class WatchIsr implements Callable<Integer> {
                     now.alive() ? null : Output.timestamp(now.quorum().since()));
             event.put("controllers", now.controllers());
             event.put("needs", needs.get(now.quorum().status()));
+            event.put(countsSeen == null ? "first" : "unseenMs", countsSeen == null ? true : msSince(countsSeen));
             return event;
         }
 
@@ -1484,7 +1514,7 @@ public class WatchIsr implements Callable<Integer> {
 
         record NodeEvent(int node, String state) {}
 
-        record ControllerEvent(int controller, long epoch) {}
+        record ControllerEvent(int controller, long epoch, Long unseenMs) {}
 
         record OfflineEvent(String topic, int partition) {}
 
@@ -1578,6 +1608,7 @@ public class WatchIsr implements Callable<Integer> {
 
         @Override
         public void onSnapshot(Snapshot now) {
+            super.onSnapshot(now);
             reportRecoveries(now);
             if (screen.isOn()) {
                 screen.draw(new Screen(now, screen.width(), screen.height()).lines((long) seconds()));
@@ -3964,6 +3995,10 @@ public class WatchIsr implements Callable<Integer> {
         private static final long TICK_NANOS = 100_000_000;
         private static final long MAX_STEP_NANOS = 2 * TICK_NANOS;
 
+        /** A busy machine or a garbage collection can delay a tick, but hardly for this long. */
+        private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
+
+        private static long resumedNanos = Long.MIN_VALUE;
         private static long readNanos = System.nanoTime();
         private static long awakeNanos;
 
@@ -3975,6 +4010,10 @@ public class WatchIsr implements Callable<Integer> {
         public static synchronized long nanoTime() {
             long nowNanos = System.nanoTime();
             awakeNanos += Math.min(nowNanos - readNanos, MAX_STEP_NANOS);
+            if (nowNanos - readNanos > MIN_SUSPENSION_NANOS) {
+                resumedNanos = nowNanos;
+            }
+
             readNanos = nowNanos;
             return awakeNanos;
         }
@@ -4851,15 +4890,24 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** Appends lines to a file that several commands may share. Each line takes one write, so lines never mix. */
+    /**
+     * Appends events to a file that several commands may share. Each line takes one write, so lines never mix. The
+     * lines of
+     * one command are numbered, so that a reader can tell if some are missing.
+     */
     public static final class EventFile {
         /** Opening the file again from time to time lets the user rotate it. */
         private static final long REOPEN_INTERVAL_NANOS = 1_000_000_000;
 
+        private final String process = HexFormat.of().toHexDigits(new SplittableRandom().nextLong(), 12);
         private OutputStream stream;
         private long openedNanos;
+        private long lines;
 
-        synchronized void appendLine(File file, String line) throws IOException {
+        synchronized void append(File file, String event) throws IOException {
+            String line =
+                    event.substring(0, event.length() - 1) + ",\"process\":\"" + process + "\",\"line\":" + ++lines;
+            boolean needsBreak = false;
             if (stream == null || System.nanoTime() - openedNanos > REOPEN_INTERVAL_NANOS) {
                 // The previous stream is closed last, so that the reader of a named pipe doesn't see an end.
                 try (OutputStream previous = stream) {
@@ -4867,8 +4915,22 @@ public class WatchIsr implements Callable<Integer> {
                     stream = Files.newOutputStream(file.toPath(), CREATE, APPEND);
                     openedNanos = System.nanoTime();
                 }
+                needsBreak = endsInsideLine(file);
             }
-            stream.write((line + "\n").getBytes(UTF_8));
+
+            stream.write(((needsBreak ? "\n" : "") + line + "}\n").getBytes(UTF_8));
+        }
+
+        /** A command that is killed, or finds the disk full, can leave half a line. */
+        private static boolean endsInsideLine(File file) throws IOException {
+            if (!file.isFile() || !file.canRead() || file.length() == 0) {
+                return false;
+            }
+
+            try (RandomAccessFile content = new RandomAccessFile(file, "r")) {
+                content.seek(Math.max(0, content.length() - 1));
+                return content.read() != '\n';
+            }
         }
 
         /** A later line opens the file again. */
@@ -5836,7 +5898,7 @@ public class WatchIsr implements Callable<Integer> {
                 out.println(masked);
             }
             if (events != null) {
-                eventFile.appendLine(events, masked);
+                eventFile.append(events, masked);
             }
         }
 

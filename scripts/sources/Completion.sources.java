@@ -52,6 +52,7 @@
 //SOURCES ../lib/steps/perftest/PerfTestCommand.java
 //SOURCES ../lib/steps/resilientproducer/ResilientProducerCommand.java
 //SOURCES ../lib/steps/resilientproducer/SendReport.java
+//SOURCES ../lib/steps/resilientproducer/StallNotices.java
 //SOURCES ../lib/steps/watchisr/IsrReport.java
 //SOURCES ../lib/steps/watchisr/Screen.java
 //SOURCES ../lib/steps/watchisr/Table.java

@@ -13,7 +13,6 @@
 //SOURCES ../lib/analysis/report/RunNames.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
 //SOURCES ../lib/cluster/health/TopicDetails.java
-//SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/NamedCluster.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/connection/RoundTrip.java

@@ -47,10 +47,16 @@
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/EventSink.java
+//SOURCES ../lib/core/cli/FilePart.java
+//SOURCES ../lib/core/cli/LineLimitStream.java
+//SOURCES ../lib/core/cli/PipeLimitStream.java
+//SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/connection/NetworkClients.java
 //SOURCES ../lib/core/events/ControllerEvent.java
+//SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java

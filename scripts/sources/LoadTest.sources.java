@@ -3,6 +3,7 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java
+//SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
@@ -39,6 +40,9 @@
 //SOURCES ../lib/core/util/ExitCodes.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/core/util/TextDecoder.java
+//SOURCES ../lib/core/writes/Coverage.java
+//SOURCES ../lib/core/writes/Stall.java
+//SOURCES ../lib/core/writes/StallMeter.java
 //SOURCES ../lib/steps/perftest/Connector.java
 //SOURCES ../lib/steps/perftest/Generator.java
 //SOURCES ../lib/steps/perftest/Latencies.java
@@ -55,6 +59,5 @@
 //SOURCES ../lib/steps/perftest/Saturation.java
 //SOURCES ../lib/steps/perftest/Silence.java
 //SOURCES ../lib/steps/perftest/Sizes.java
-//SOURCES ../lib/steps/perftest/Stalls.java
 //SOURCES ../lib/steps/perftest/Tally.java
 //SOURCES ../lib/steps/perftest/Usage.java

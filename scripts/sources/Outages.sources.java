@@ -4,7 +4,6 @@
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/analysis/outage/OutageChart.java
 //SOURCES ../lib/analysis/outage/OutageGate.java
-//SOURCES ../lib/analysis/outage/OutageObjective.java
 //SOURCES ../lib/analysis/outage/OutageSummary.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
@@ -13,4 +12,5 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/WithoutConnection.java
 //SOURCES ../lib/core/os/EarlierResult.java
+//SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/options/checks/JUnitOption.java

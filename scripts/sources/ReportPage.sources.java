@@ -41,7 +41,6 @@
 //FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
-//SOURCES ../lib/analysis/report/AckTimes.java
 //SOURCES ../lib/analysis/report/Caveats.java
 //SOURCES ../lib/analysis/report/CheckResults.java
 //SOURCES ../lib/analysis/report/Comparison.java
@@ -49,7 +48,6 @@
 //SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
 //SOURCES ../lib/analysis/report/EvidenceSection.java
-//SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
 //SOURCES ../lib/analysis/report/Headline.java
@@ -67,11 +65,11 @@
 //SOURCES ../lib/analysis/report/LoadTestResults.java
 //SOURCES ../lib/analysis/report/LoadWindows.java
 //SOURCES ../lib/analysis/report/LongestGaps.java
+//SOURCES ../lib/analysis/report/OutageRows.java
 //SOURCES ../lib/analysis/report/OwnPage.java
 //SOURCES ../lib/analysis/report/PageData.java
 //SOURCES ../lib/analysis/report/PartitionTimelines.java
 //SOURCES ../lib/analysis/report/PipelineResults.java
-//SOURCES ../lib/analysis/report/Producers.java
 //SOURCES ../lib/analysis/report/ReportHeader.java
 //SOURCES ../lib/analysis/report/ReportPage.java
 //SOURCES ../lib/analysis/report/ReportRun.java

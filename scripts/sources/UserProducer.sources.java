@@ -19,10 +19,7 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ProgramEnvironment.java
 //SOURCES ../lib/core/connection/LeaderConnections.java
-//SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/kafka/Acks.java
-//SOURCES ../lib/core/kafka/AffectedPartition.java
-//SOURCES ../lib/core/observer/StallDiagnosis.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/ProcessTree.java
@@ -36,7 +33,6 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
-//SOURCES ../lib/steps/resilientproducer/Gaps.java
 //SOURCES ../lib/steps/resilientproducer/Lane.java
 //SOURCES ../lib/steps/resilientproducer/LedgerWriter.java
 //SOURCES ../lib/steps/resilientproducer/Outcome.java
@@ -45,6 +41,4 @@
 //SOURCES ../lib/steps/resilientproducer/SendSettings.java
 //SOURCES ../lib/steps/resilientproducer/SendSummary.java
 //SOURCES ../lib/steps/resilientproducer/Sender.java
-//SOURCES ../lib/steps/resilientproducer/Stall.java
-//SOURCES ../lib/steps/resilientproducer/StallDetector.java
 //SOURCES ../lib/steps/resilientproducer/TopicStart.java

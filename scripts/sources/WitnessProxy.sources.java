@@ -37,7 +37,9 @@
 //SOURCES ../lib/clients/witness/WitnessedConsumers.java
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
+//SOURCES ../lib/clients/witness/WitnessedStalls.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
+//SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/OutputQueue.java
 //SOURCES ../lib/core/events/AckEvent.java
@@ -53,6 +55,9 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/core/writes/Coverage.java
+//SOURCES ../lib/core/writes/Stall.java
+//SOURCES ../lib/core/writes/StallMeter.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java

@@ -21,7 +21,7 @@ final class Inputs {
      */
     private static final Path BUSY_MACHINE = Repository.ROOT.resolve("tests/compatibility/busy-machine.jsonl");
 
-    private static final Path STORED = Repository.ROOT.resolve("tests/released/b3b9fad");
+    private static final Path STORED = Repository.ROOT.resolve("tests/released/f32adf4f");
 
     /** The baseline runs these, so the candidate has to read the baseline's ledgers. */
     private static final List<String> CLIENTS = List.of(
@@ -59,7 +59,7 @@ final class Inputs {
 
     /** The application commits before it writes, so the crash loses records. */
     private void createCrashTestFiles() throws Exception {
-        copyFiles(STORED.resolve("crash-test-points"), directory.resolve("history"));
+        copyFiles(STORED.resolve("crash-test"), directory.resolve("history"));
         Files.writeString(directory.resolve("crash.txt"), "set nodes 1\ncrash app with writes held for 1s\n");
         Files.writeString(
                 directory.resolve("app.sh"),

@@ -22,7 +22,7 @@ import support.TestCluster.Run;
 /** Builds the latest release from the git history, and keeps the result in the user's cache. */
 public final class ReleaseBuild {
     /** After a release, update this commit, and clear the intended differences. */
-    static final String LATEST = "b3b9fad7";
+    static final String LATEST = "f32adf4f";
 
     private static final int TIMEOUT_MINUTES = 5;
 

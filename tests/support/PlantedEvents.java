@@ -91,7 +91,7 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
     }
 
     public T controller(double at, int node, int epoch) {
-        return event(at, "watch-leaders", "controller", "controller", node, "epoch", epoch);
+        return event(at, "watch-leaders", "controller", "controller", node, "epoch", epoch, "unseenMs", 20);
     }
 
     /** Adds a leader event with a partition's leader, leader epoch and in-sync replicas. */

@@ -45,7 +45,7 @@ public final class PlantedIncident {
                 Set.of(1, 2),
                 Set.of(),
                 Set.of(),
-                new WatchedTopics(topics, partitions, Set.of(), List.of()),
+                new WatchedTopics(topics, partitions, Set.of(), List.of(), Instant.EPOCH),
                 List.of(recoveries));
     }
 

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 
@@ -188,16 +187,21 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
                 "check-replicas", "replicas-verdict", "verdict", verdict, "replicas", replicas, "same", identical);
     }
 
-    /** Adds the outage analysis of a fault. The phases are alternating field names and milliseconds. */
-    public PlantedRun outage(double at, int node, String mode, Object... phases) {
-        Map<String, Object> gap = new TreeMap<>(Map.of("topic", topic, "partition", 0, "ended", true));
-        double totalMs = 0;
-        for (int i = 0; i < phases.length; i += 2) {
-            gap.put((String) phases[i], phases[i + 1]);
-            totalMs += ((Number) phases[i + 1]).doubleValue();
+    /**
+     * Adds a record to partition 0 every 100 ms, from 9 s until the given time.
+     *
+     * @param stalls alternating starts and lengths of the times in which nothing is acknowledged
+     */
+    public PlantedRun writesWithStalls(double until, double... stalls) {
+        for (int tenths = 90; tenths <= until * 10; tenths++) {
+            double sent = tenths / 10.0;
+            double at = sent;
+            for (int i = 0; i < stalls.length; i += 2) {
+                at = sent >= stalls[i] ? Math.max(at, stalls[i] + stalls[i + 1]) : at;
+            }
+            ack(0, sent, at);
         }
-        gap.put("ms", totalMs);
-        return addResult("outages", "outage", "number", 1, "node", node, "mode", mode, "at", ts(at), "gap", gap);
+        return this;
     }
 
     /** Marks the run as aborted, so that it gets an incomplete verdict.json with the given message. */
@@ -301,10 +305,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
         }
         inSync(at, REPLICAS_ON_TWO_BROKERS, null);
 
-        double ms = seconds * 1000;
-        stall(-1, now, now + seconds).outage(now, node, "kill", "electMs", 1_700, "leadMs", ms - 2_000, "ackMs", 300);
-        with("electedMs", 1_700, "firstAckMs", ms, "lastAckMs", ms + 40, "restoredMs", 20_000, "inSyncMs", ms + 18_000);
-        with("partitions", List.of(), "notes", List.of());
+        stall(-1, now, now + seconds);
         advancePastStall(seconds, seconds);
     }
 
@@ -331,10 +332,6 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
                 .controller(now + seconds + 1.7, 2, ++epoch)
                 .stall(-1, now, now + seconds);
 
-        for (int node : NODES) {
-            outage(now, node, "kill", "quorumMs", seconds * 1000, "electMs", 1_700, "ackMs", 300);
-            with("number", node);
-        }
         advancePastStall(seconds, seconds + 2);
         return this;
     }

@@ -106,7 +106,7 @@ class EventRecordsTest {
                 "{'ts':'" + event.get("ts") + "','source':'kill-node','type':'fault',"
                         + "'node':2,'name':'kafka02','mode':'kill','at':'2026-01-02T03:04:05.678Z'}",
                 Cli.jsonLine(event).replace('"', '\''));
-        assertEquals("send-error", EventRecords.type(new SendErrorEvent(1, 1, "", "", 0, null, 0, "", "", "")));
+        assertEquals("send-error", EventRecords.type(new SendErrorEvent(1, 1, "", "", 0, null, 0, "", "", "", "")));
     }
 
     @ParameterizedTest
@@ -230,6 +230,11 @@ class EventRecordsTest {
     private static Map<String, Object> comparable(Map<String, Object> fields) {
         Map<String, Object> comparable = new TreeMap<>(fields);
         comparable.keySet().removeAll(ENVELOPE);
+
+        // The producer adds the cluster's ID to the fields of its record.
+        if ("producer".equals(fields.get("type"))) {
+            comparable.remove("clusterId");
+        }
         comparable.replaceAll((name, value) -> Set.of("at", "from").contains(name) && value instanceof String time
                 ? Instant.parse(time).truncatedTo(ChronoUnit.MICROS)
                 : value);

@@ -29,7 +29,7 @@ class SharedClassesTest {
         "CreateTopic, ConnectedAdmin Numbers Phrases QuorumRequests",
         "PerfTest, EarlierResult LeaderConnections ConnectedAdmin Acks AffectedPartition ByteSize ClientHints"
                 + " MinIsrCap MinIsrs Numbers PartitionReplicas PartitionState Phrases QuorumRequests ReleasablePipe"
-                + " StallDiagnosis Terminal",
+                + " StallDiagnosis Terminal Coverage EventSink Stall StallMeter",
         "FindController, BrokenPipeDetector ClusterJudge ClusterObserver ClusterState NodeLine"
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
@@ -41,7 +41,7 @@ class SharedClassesTest {
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",
         "ResilientProducer, EarlierResult LeaderConnections ConnectedAdmin Acks AffectedPartition ClientHints"
                 + " EventSink MinIsrCap MinIsrs Numbers OutputQueue PartitionReplicas PartitionState Phrases"
-                + " QuorumRequests ReleasablePipe StallDiagnosis"
+                + " QuorumRequests ReleasablePipe StallDiagnosis Coverage Stall StallMeter"
     })
     void aScriptCarriesOnlyTheListedClasses(String script, String further) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));

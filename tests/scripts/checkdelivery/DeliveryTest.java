@@ -24,11 +24,12 @@ import scripts.ResilientConsumer;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.writes.Coverage;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.steps.resilientproducer.SendListener;
 import scripts.lib.steps.resilientproducer.SendResult;
 import scripts.lib.steps.resilientproducer.SendSummary;
 import scripts.lib.steps.resilientproducer.Sender;
-import scripts.lib.steps.resilientproducer.Stall;
 import scripts.lib.steps.resilientproducer.TestSenders;
 import support.Golden;
 import support.Terminal;
@@ -40,11 +41,11 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
-        List<Stall.Phase> phases = new CopyOnWriteArrayList<>();
+        List<Stall> stalls = new CopyOnWriteArrayList<>();
         var listener = new SendListener() {
             @Override
-            public void onStall(Stall stall) {
-                phases.add(stall.phase());
+            public void onCoverage(Coverage coverage, int partitions) {
+                stalls.addAll(coverage.stalls());
             }
         };
         Sender producer = TestSenders.observed(settings -> listener, withLedger("--rate", "250"));
@@ -55,7 +56,9 @@ class DeliveryTest extends DeliveryFixture {
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 200);
             TestCluster.Run kill = TestCluster.killNode("controller");
             assertEquals(0, kill.code(), kill.toString());
-            TestCluster.await("the end of the stall", () -> phases.contains(Stall.Phase.ENDED));
+            TestCluster.await(
+                    "the end of the stall",
+                    () -> stalls.stream().anyMatch(stall -> stall.length().toSeconds() >= 2));
             stopAfterRecovery(producer);
             SendSummary sent = producing.get();
             count = (int) sent.messages();
@@ -74,7 +77,7 @@ class DeliveryTest extends DeliveryFixture {
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")));
 
         // On a busy machine, the producer's start may cause another stall. Each partition may extend a stall.
-        assertTrue(phases.toString().matches("\\[(ONGOING, ){1,8}ENDED(, (ONGOING, ){1,8}ENDED)?]"), phases.toString());
+        assertTrue(stalls.stream().allMatch(Stall::hasEnded), stalls.toString());
     }
 
     /** The producer has no record limit, so that it is still running however late the fault comes. */

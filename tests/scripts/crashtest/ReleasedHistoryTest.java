@@ -93,7 +93,8 @@ class ReleasedHistoryTest {
                 "a9c9444/crash-test-timeouts",
                 "2b2f54e/crash-test-keyed",
                 "cfab036/crash-test-updates",
-                "b3b9fad/crash-test-points"
+                "b3b9fad/crash-test-points",
+                "f32adf4f/crash-test"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);
@@ -103,7 +104,8 @@ class ReleasedHistoryTest {
 
         assertEquals(stored.text("verdict"), judged.text("verdict"));
         assertEquals(stored.list("firstLost"), judged.list("firstLost"));
-        assertEquals(describe(stored.objects("crashPoints")), describe(CrashCells.of(judged)));
+        List<Event> crashes = stored.has("crashPoints") ? stored.objects("crashPoints") : CrashCells.of(stored);
+        assertEquals(describe(crashes), describe(CrashCells.of(judged)));
         assertEquals(countsOfRows(stored), countsOfRows(judged));
         for (String count : List.of("input", "lost", "duplicated", "wrong")) {
             assertEquals(stored.whole(count), judged.whole(count), count);

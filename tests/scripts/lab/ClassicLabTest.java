@@ -193,7 +193,7 @@ class ClassicLabTest {
         for (Outage outage : outages) {
             assertNotNull(outage.moments().elected(), outage.toString());
             for (Gap gap : outage.partitions()) {
-                assertEquals(gap.measuredMs(), gap.phases().sum(), 50, "the producer's own measurement of " + gap);
+                assertEquals(gap.ms(), gap.phases().sum(), 1, gap.toString());
             }
             assertConsumersRecover(outage.consumers());
         }

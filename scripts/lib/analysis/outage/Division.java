@@ -3,21 +3,22 @@ package scripts.lib.analysis.outage;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.events.Event;
 
 /** Divides a wait into phases at the moments that were seen, in their order. */
 final class Division {
     private final Map<Gap.Phase, Double> phases = new EnumMap<>(Gap.Phase.class);
-    private final SendTimes.Wait wait;
+    private final Wait wait;
     private long at;
 
-    Division(SendTimes.Wait wait) {
+    Division(Wait wait) {
         this.wait = wait;
         at = wait.from();
     }
 
     /** Ends a phase, if the wait has it. A moment seen just after the wait's end was felt before it was seen. */
-    void until(Gap.Phase phase, Long moment) {
-        if (moment != null && moment > at && moment <= wait.to() + OutageWaits.LATE) {
+    void until(Gap.Phase phase, long moment) {
+        if (moment > at && moment <= wait.to() + Moment.LAG_MICROS) {
             add(phase, Math.min(moment, wait.to()));
         }
     }
@@ -36,13 +37,7 @@ final class Division {
         at = end;
     }
 
-    Gap gap(TopicPartition of, Double measuredMs) {
-        return new Gap(
-                of,
-                OutageStream.instant(wait.from()),
-                OutageStream.instant(wait.to()),
-                wait.ended(),
-                new Gap.Phases(phases),
-                measuredMs);
+    Gap gap(TopicPartition of) {
+        return new Gap(of, Event.instant(wait.from()), Event.instant(wait.to()), wait.ended(), new Gap.Phases(phases));
     }
 }

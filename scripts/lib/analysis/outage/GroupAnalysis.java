@@ -1,194 +1,245 @@
 package scripts.lib.analysis.outage;
 
-import java.util.*;
+import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
-import scripts.lib.faults.timeline.InjectedFault;
 
 /** Finds what each fault cost a consumer group. */
 final class GroupAnalysis {
     private final String group;
-    private final OutageMoments moments;
-    private final OutageCauses causes;
+    private final Replication replication;
     private final GroupHistory history = new GroupHistory();
     private final Map<Integer, List<GroupHistory.Owner>> owners;
-    private final Map<String, List<SendTimes.Wait>> commits = new TreeMap<>();
+    private final Map<String, Track> commits = new TreeMap<>();
     private final GroupStalls stalls;
+    private final Map<TopicPartition, Set<Wait>> explained = new HashMap<>();
+    private final long firstSign;
+    private final long lastSign;
 
-    GroupAnalysis(String group, OutageStream stream, OutageMoments moments, OutageCauses causes) {
+    GroupAnalysis(String group, RunEvidence evidence, Writes writes, Replication replication) {
         this.group = group;
-        this.moments = moments;
-        this.causes = causes;
-        Collection<GroupEvent> events = stream.groups.get(group);
+        this.replication = replication;
+
+        Collection<GroupEvent> events = evidence.groups.get(group);
         List<GroupHistory.Wait> waits = events.stream()
                 .sorted(Comparator.comparingLong(GroupEvent::timeMicros)
                         .thenComparing(GroupEvent.Processed.class::isInstance))
                 .flatMap(event -> history.accept(event).stream())
                 .toList();
-        long lastSign =
-                events.stream().mapToLong(GroupEvent::reportedMicros).max().orElse(0);
+        firstSign = events.stream().mapToLong(GroupEvent::timeMicros).min().orElse(NEVER);
+        lastSign = events.stream().mapToLong(GroupEvent::reportedMicros).max().orElse(0);
+
         owners = history.owners();
-        history.lateCommits(lastSign).forEach(this::add);
-        stalls = new GroupStalls(history, waits, stream, lastSign);
+        history.lateCommits(lastSign)
+                .forEach(commit -> commits.computeIfAbsent(commit.member(), _ -> new Track())
+                        .add(new Wait(commit.fromMicros(), commit.toMicros(), commit.hasResponse())));
+        long end = Optional.ofNullable(history.stopMicros()).orElse(Math.max(lastSign, writes.sending.previous(NEVER)));
+        stalls = new GroupStalls(history, waits, writes, evidence.written, end);
     }
 
-    private void add(GroupHistory.LateCommit commit) {
-        commits.computeIfAbsent(commit.member(), member -> new ArrayList<>())
-                .add(new SendTimes.Wait(
-                        commit.fromMicros(), commit.toMicros(), commit.hasResponse(), commit.fromMicros()));
+    /** Returns what a fault cost the group, or nothing if the group wasn't running then. */
+    Optional<GroupOutage> of(Failover failover, long outageEnd) {
+        return new Case(failover).outage(outageEnd);
     }
 
-    /** Returns what a fault cost the group; nothing if the group did not work then. */
-    Optional<GroupOutage> of(InjectedFault fault, List<InjectedFault> step) {
-        Case found = new Case(fault, step);
-        return found.caused.isEmpty() ? Optional.empty() : Optional.of(found.outage());
+    long slowestRecord() {
+        return stalls.slowestRecord;
     }
 
-    /** Returns the stalls of a second or more that no fault explains. */
+    /** Returns the stalls of a second or more that no fault explains. Call this after {@link #of} for all faults. */
     Stream<OutageFindings.Stall> unexplained() {
-        return stalls.byPartition.entrySet().stream()
-                .flatMap(entry -> causes.unexplained(Gap.ALL, entry.getValue()::stream, GroupStalls.BEHIND).stream()
-                        .map(wait -> new Division(wait).gap(entry.getKey(), null)))
+        return stalls.byPartition.keySet().stream()
+                .flatMap(name -> unexplained(name)
+                        .filter(wait -> wait.length() >= GroupStalls.BEHIND)
+                        .map(wait -> new Division(wait).gap(name)))
                 .map(stall -> new OutageFindings.Stall(group, stall));
     }
 
+    Range longestUnexplained() {
+        return stalls.byPartition.keySet().stream()
+                .flatMap(this::unexplained)
+                .map(this::lengthOutsideFailover)
+                .reduce(Range.ZERO, Range::max);
+    }
+
+    private Stream<Wait> unexplained(TopicPartition name) {
+        Set<Wait> known = explained.getOrDefault(name, Set.of());
+        return stalls.byPartition.get(name).waits().stream().filter(wait -> wait.isStall() && !known.contains(wait));
+    }
+
+    /** The records that arrive while a group shuts down aren't waiting for it. */
+    private Range lengthOutsideFailover(Wait wait) {
+        boolean isOver = wait.ended() || history.stopMicros() != null;
+        return new Range(wait.length(), isOver ? wait.length() : NEVER, Range.Lack.CONSUMERS);
+    }
+
     private final class Case {
-        private final InjectedFault fault;
-        /** All faults of the same step, including this one. */
-        private final List<InjectedFault> step;
+        private final Failover failover;
+        private final FaultStep step;
+        private final Map<TopicPartition, Failover.Waits> waits = new TreeMap<>(Writes.BY_NAME);
+        private final Map<TopicPartition, Wait> longest = new TreeMap<>(Writes.BY_NAME);
 
-        private final long beforeOthersElection;
-        private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
-
-        Case(InjectedFault fault, List<InjectedFault> step) {
-            this.fault = fault;
-            this.step = step;
-            beforeOthersElection = moments.beforeOthersElection(fault);
-            stalls.byPartition.forEach((name, all) ->
-                    causes.waitOf(fault, Gap.ALL, all::stream).ifPresent(wait -> caused.put(name, wait)));
+        Case(Failover failover) {
+            this.failover = failover;
+            step = failover.step();
+            stalls.byPartition.forEach((name, track) -> {
+                Failover.Waits found = waitsOf(track);
+                waits.put(name, found);
+                failover.longest(found).ifPresent(wait -> longest.put(name, wait));
+                found.all().filter(Wait::isStall).forEach(explained.computeIfAbsent(name, _ -> new HashSet<>())::add);
+            });
         }
 
-        GroupOutage outage() {
+        private Failover.Waits waitsOf(Track track) {
+            return failover.waitsOf(track, !replication.hitsOnlyControllers(step));
+        }
+
+        Optional<GroupOutage> outage(long outageEnd) {
+            if (longest.isEmpty() && (firstSign > step.at() || lastSign < step.at())) {
+                return Optional.empty();
+            }
+
             List<Gap> partitions = new ArrayList<>();
             Map<TopicPartition, GroupOutage.Lag> lags = new HashMap<>();
-            caused.forEach((name, wait) -> {
+            longest.forEach((name, wait) -> {
                 partitions.add(divided(name, wait));
                 lags.put(name, lag(Stream.of(name)));
             });
-            lags.put(Gap.ALL, lag(caused.keySet().stream()));
-            Gap all = causes.waitOf(fault, Gap.ALL, stalls.all::stream)
+            lags.put(Gap.ALL, lag(longest.keySet().stream()));
+
+            Gap all = failover.longest(waitsOf(stalls.all))
                     .map(wait -> divided(Gap.ALL, wait))
                     .orElse(null);
-            return new GroupOutage(group, recovery(), all, partitions, lags);
+            return Optional.of(new GroupOutage(group, stall(outageEnd), recovery(), all, partitions, lags));
         }
 
-        // ---- Its moments ----
-
-        private GroupOutage.Moments recovery() {
-            List<Recovery> partitions = new ArrayList<>();
-            long stalledUntilMicros = fault.at();
-            for (TopicPartition name : stalls.byPartition.keySet()) {
-                Optional<SendTimes.Wait> last = lastStall(name);
-                if (last.isPresent()) {
-                    partitions.add(Recovery.at(Recovery.endMicros(last.get())));
-                    stalledUntilMicros = Math.max(stalledUntilMicros, last.get().to());
+        private Range stall(long outageEnd) {
+            Range range = lastSign < outageEnd ? Range.upTo(NEVER, Range.Lack.CONSUMERS) : Range.ZERO;
+            for (Failover.Waits each : waits.values()) {
+                range = each.all()
+                        .filter(Wait::isStall)
+                        .map(GroupAnalysis.this::lengthOutsideFailover)
+                        .reduce(range, Range::max);
+                if (each.during().stream().anyMatch(wait -> !wait.ended())) {
+                    range = range.max(Range.upTo(NEVER, Range.Lack.CONSUMERS));
                 }
             }
 
-            Recovery processing = Recovery.ofPartitions(partitions);
+            return range;
+        }
+
+        /**
+         * Returns a partition's stalls until it had recovered. Those that the return of the nodes causes count only
+         * alone.
+         */
+        private List<Wait> outageStalls(TopicPartition name) {
+            List<Wait> first = waits.get(name)
+                    .untilReturn()
+                    .filter(wait -> wait.to() - Math.max(wait.from(), step.at()) >= Wait.MIN_STALL_MICROS)
+                    .toList();
+            return first.isEmpty()
+                    ? Stream.ofNullable(longest.get(name)).filter(Wait::isStall).toList()
+                    : first;
+        }
+
+        private GroupOutage.Moments recovery() {
+            List<Wait> lastStalls = waits.keySet().stream()
+                    .map(this::outageStalls)
+                    .filter(found -> !found.isEmpty())
+                    .map(List::getLast)
+                    .toList();
+            var ends = lastStalls.stream()
+                    .mapToLong(wait -> wait.ended() ? wait.to() : NEVER)
+                    .summaryStatistics();
+            long stalledUntil = lastStalls.stream().mapToLong(Wait::to).reduce(step.at(), Math::max);
+            Long stable = history.lastRebalanceEndMicros(step.at(), stalledUntil);
+
             return new GroupOutage.Moments(
-                    OutageStream.instant(committed()),
-                    OutageStream.instant(history.lastRebalanceEndMicros(fault.at(), stalledUntilMicros)),
-                    processing.first(),
-                    processing.last());
+                    Moment.instant(slowestCommitEnd()),
+                    Moment.instant(stable == null ? NEVER : stable),
+                    Moment.instant(ends.getMin()),
+                    Moment.instant(lastStalls.isEmpty() ? NEVER : ends.getMax()));
         }
 
-        /** Considers the stalls of the outage, and also the reported stall, which can follow the node's return. */
-        private Optional<SendTimes.Wait> lastStall(TopicPartition name) {
-            Stream<SendTimes.Wait> outageStalls = step.stream()
-                    .flatMap(each -> causes.outageStalls(each, Gap.ALL, stalls.byPartition.get(name)::stream).stream());
-            Stream<SendTimes.Wait> reported =
-                    Stream.ofNullable(caused.get(name)).filter(wait -> wait.length() >= OutageWaits.NOTICEABLE);
-
-            return Stream.concat(outageStalls, reported).max(Comparator.comparingLong(Recovery::endMicros));
-        }
-
-        /** Returns when the commit that was the latest had its answer; null if none was late, or it had none. */
-        private Long committed() {
+        /** Returns when the slowest commit got its response, or {@code NEVER}. */
+        private long slowestCommitEnd() {
             return commits.values().stream()
-                    .flatMap(all -> causes.waitOf(fault, Gap.ALL, all::stream).stream())
-                    .max(Comparator.comparingLong(SendTimes.Wait::length))
-                    .filter(SendTimes.Wait::ended)
-                    .map(SendTimes.Wait::to)
-                    .orElse(null);
+                    .flatMap(track -> failover.longest(waitsOf(track)).stream())
+                    .max(Comparator.comparingLong(Wait::length))
+                    .filter(Wait::ended)
+                    .map(Wait::to)
+                    .orElse(NEVER);
         }
 
         private GroupOutage.Lag lag(Stream<TopicPartition> names) {
-            long behind = names.mapToLong(this::behindUntil).max().orElse(0);
-            return new GroupOutage.Lag(behind > 0, behind == 0 ? null : OutageStream.instant(behind));
-        }
-
-        private long behindUntil(TopicPartition name) {
-            return causes.connected(fault, Gap.ALL, stalls.byPartition.get(name)::stream)
-                    .filter(wait -> wait.length() >= OutageWaits.NOTICEABLE)
-                    .mapToLong(wait -> stalls.behindUntil(name, wait))
+            long behind = names.flatMapToLong(
+                            name -> outageStalls(name).stream().mapToLong(wait -> stalls.behindUntil(name, wait)))
                     .max()
                     .orElse(0);
+            return new GroupOutage.Lag(behind > 0, behind == 0 ? null : Moment.instant(behind));
         }
 
-        // ---- Its phases ----
-
         /** Divides a stall at the moments in which what it waited for was there, in the order of time. */
-        private Gap divided(TopicPartition name, SendTimes.Wait wait) {
+        private Gap divided(TopicPartition name, Wait wait) {
+            GroupEvent.Processed end = stalls.endOf(wait);
+            TopicPartition partition = end == null ? name : end.partition();
+            List<GroupHistory.Owner> given = ownersDuring(partition, wait);
+
+            Map<Gap.Phase, Long> moments = new EnumMap<>(Gap.Phase.class);
+            moments.put(Gap.Phase.LEAD, replication.ledDuring(step, failover.recovery(), partition, wait));
+            moments.put(Gap.Phase.OWNER, last(given.stream().map(GroupHistory.Owner::fromMicros)));
+            moments.put(Gap.Phase.COMMIT, committed(given, wait));
+
             Division division = new Division(wait);
-            division.until(Gap.Phase.BEFORE, fault.at());
-            momentsOf(name, wait).entrySet().stream()
+            division.until(Gap.Phase.BEFORE, step.at());
+            moments.entrySet().stream()
                     .sorted(Map.Entry.comparingByValue())
                     .forEach(moment -> division.until(moment.getKey(), moment.getValue()));
             division.end(Gap.Phase.RECORD);
-            return division.gap(name, null);
+            return division.gap(name);
         }
 
-        private Map<Gap.Phase, Long> momentsOf(TopicPartition name, SendTimes.Wait wait) {
-            GroupEvent.Processed end = stalls.endOf(wait);
-            TopicPartition partition = end == null ? name : end.partition();
-            List<GroupHistory.Owner> given = owners.getOrDefault(partition.partition(), List.of()).stream()
-                    .filter(owner -> owner.member() != null && owner.fromMicros() <= wait.to())
+        /** Returns the member that had the partition at the fault, and those that got it until the end of the wait. */
+        private List<GroupHistory.Owner> ownersDuring(TopicPartition partition, Wait wait) {
+            List<GroupHistory.Owner> all = owners.getOrDefault(partition.partition(), List.of());
+            return Stream.concat(
+                            TimeIndex.lastUntil(all, step.at(), GroupHistory.Owner::fromMicros).stream(),
+                            TimeIndex.between(all, step.at(), wait.to(), GroupHistory.Owner::fromMicros).stream())
+                    .filter(owner -> owner.member() != null)
                     .toList();
-            Map<Gap.Phase, Long> found = new EnumMap<>(Gap.Phase.class);
-            found.put(Gap.Phase.LEAD, moments.ledDuring(fault, partition, wait, beforeOthersElection));
-            found.put(Gap.Phase.OWNER, last(given.stream().map(GroupHistory.Owner::fromMicros)));
-            found.put(Gap.Phase.COMMIT, committed(given, wait));
-            found.values().removeIf(Objects::isNull);
-            return found;
         }
 
-        private Long last(Stream<Long> moments) {
-            return moments.filter(moment -> moment > fault.at())
+        private long last(Stream<Long> moments) {
+            return moments.filter(moment -> moment > step.at())
                     .max(Comparator.naturalOrder())
-                    .orElse(null);
+                    .orElse(NEVER);
         }
 
         /** Returns when an owner last had an answer to a late commit, before another one was given its partition. */
-        private Long committed(List<GroupHistory.Owner> given, SendTimes.Wait wait) {
+        private long committed(List<GroupHistory.Owner> given, Wait wait) {
             List<Long> answered = new ArrayList<>();
             for (int i = 0; i < given.size(); i++) {
                 GroupHistory.Owner owner = given.get(i);
                 long until = i + 1 < given.size() ? given.get(i + 1).fromMicros() : wait.to();
-                commits.getOrDefault(owner.member(), List.of()).stream()
-                        .filter(commit -> commit.ended() && commit.to() > owner.fromMicros() && commit.to() <= until)
+                List<Wait> own =
+                        commits.getOrDefault(owner.member(), new Track()).waits();
+                TimeIndex.between(own, Math.max(step.at(), owner.fromMicros()), until, Wait::to).stream()
+                        .filter(Wait::ended)
                         .forEach(commit -> answered.add(commit.to()));
             }
             return last(answered.stream());

@@ -9,21 +9,13 @@ import scripts.lib.core.events.EventFields;
 /**
  * What a fault cost a consumer group. What did not happen, or was not seen, is null.
  *
+ * @param stall the length of its longest stall
  * @param all the longest time in which records waited and none at all was processed
  * @param partitions the longest stall of each partition
  * @param lags how far behind the group was after each of these
  */
-public record GroupOutage(String group, Moments moments, Gap all, List<Gap> partitions, Map<TopicPartition, Lag> lags) {
-    /** Returns the longest stall of a partition. */
-    Gap worst() {
-        return Collections.max(partitions, Comparator.comparing(Gap::ms));
-    }
-
-    /** Returns the one whose records waited for longer. */
-    GroupOutage worse(GroupOutage other) {
-        return other.worst().ms() > worst().ms() ? other : this;
-    }
-
+public record GroupOutage(
+        String group, Range stall, Moments moments, Gap all, List<Gap> partitions, Map<TopicPartition, Lag> lags) {
     /** Returns an item of the field {@code consumers} of the event {@code outage}. */
     EventFields fields(Instant fault) {
         return new EventFields()
@@ -32,16 +24,22 @@ public record GroupOutage(String group, Moments moments, Gap all, List<Gap> part
                 .with("stableMs", since(fault, moments.stable))
                 .with("firstProcessedMs", since(fault, moments.firstProcessed))
                 .with("lastProcessedMs", since(fault, moments.lastProcessed))
-                .with("stall", fields(worst(), fault))
+                .with("range", stall.fields())
+                .with(
+                        "stall",
+                        partitions.stream()
+                                .max(Comparator.comparing(Gap::ms))
+                                .map(worst -> fields(worst, fault))
+                                .orElse(null))
                 .with("all", all == null ? null : fields(all, fault))
                 .with(
                         "partitions",
-                        partitions.stream().map(stall -> fields(stall, fault)).toList());
+                        partitions.stream().map(gap -> fields(gap, fault)).toList());
     }
 
-    private EventFields fields(Gap stall, Instant fault) {
-        Lag lag = lags.get(stall.of());
-        return stall.fields().with("behind", lag.behind).with("drainedMs", since(fault, lag.drained));
+    private EventFields fields(Gap gap, Instant fault) {
+        Lag lag = lags.get(gap.of());
+        return gap.fields().with("behind", lag.behind).with("drainedMs", since(fault, lag.drained));
     }
 
     static Double since(Instant fault, Instant moment) {

@@ -1,30 +1,63 @@
 package scripts.lib.analysis.outage;
 
-import java.util.*;
+import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.writes.Stall;
+import scripts.lib.core.writes.StallMeter;
 
 /** When records waited for a consumer group, with those that still waited at the end. Times are microseconds. */
 final class GroupStalls {
     /** A record that is processed this long after it was sent is behind. */
     static final long BEHIND = 1_000_000;
 
-    final Map<TopicPartition, List<SendTimes.Wait>> byPartition = new TreeMap<>(OutageStream.BY_NAME);
+    final Map<TopicPartition, Track> byPartition = new TreeMap<>(Writes.BY_NAME);
+
     /** When records waited and none at all was processed. */
-    final List<SendTimes.Wait> all;
+    final Track all = new Track();
+
+    /** The longest time from the send to the processing, among the records that were sent while the group was ready. */
+    long slowestRecord;
 
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<Long, GroupEvent.Processed> byTime = new HashMap<>();
-    private final SendTimes times = new SendTimes();
     private final long begin;
 
-    /** @param lastSign when the group was last heard of */
-    GroupStalls(GroupHistory history, List<GroupHistory.Wait> waits, OutageStream stream, long lastSign) {
+    /** @param end when the group stopped, or when it or a writer was last heard of */
+    GroupStalls(
+            GroupHistory history,
+            List<GroupHistory.Wait> waits,
+            Writes writes,
+            Map<TopicPartition, RunEvidence.Written> written,
+            long end) {
         begin = history.fullyAssignedMicros();
-        waits.forEach(this::add);
-        all = new ArrayList<>(times.waits(0).stream().toList());
-        addOpen(stream, history.stopMicros(), lastSign);
+        StallMeter meter = StallMeter.recorded(0, () -> Long.MIN_VALUE);
+        meter.acknowledged(0, 0, 0);
+        for (GroupHistory.Wait wait : waits) {
+            add(wait);
+            meter.acknowledged(0, wait.fromMicros() * 1000, wait.toMicros() * 1000);
+            meter.acknowledged(
+                    0, wait.endedBy().untilMicros() * 1000, wait.endedBy().untilMicros() * 1000);
+        }
+
+        for (Stall stall : meter.finish(0).stalls()) {
+            if (stall.partition() == Stall.ALL_PARTITIONS) {
+                all.add(new Wait(
+                        Event.micros(stall.from()), Event.micros(stall.from().plus(stall.length())), true));
+            }
+        }
+        addOpen(writes, written, end);
     }
 
     /** What was processed of a partition, for the first time. */
@@ -32,6 +65,7 @@ final class GroupStalls {
         private final List<GroupEvent.Processed> processed = new ArrayList<>();
         private long next;
         private long until;
+
         /** Whether the last acknowledged record was processed. */
         private boolean isDrained;
     }
@@ -40,74 +74,76 @@ final class GroupStalls {
         GroupEvent.Processed end = wait.endedBy();
         Partition partition = partitions.computeIfAbsent(end.partition(), p -> new Partition());
         byPartition
-                .computeIfAbsent(end.partition(), p -> new ArrayList<>())
-                .add(new SendTimes.Wait(wait.fromMicros(), wait.toMicros(), true, wait.previousProcessedMicros()));
-        times.acknowledged(wait.fromMicros(), wait.toMicros());
-        times.acknowledged(end.untilMicros(), end.untilMicros());
+                .computeIfAbsent(end.partition(), _ -> new Track())
+                .add(new Wait(wait.fromMicros(), wait.toMicros(), true));
+        all.progress.add(wait.toMicros(), end.untilMicros());
         byTime.put(wait.toMicros(), end);
+        if (end.sentMicros() >= begin) {
+            slowestRecord = Math.max(slowestRecord, end.timeMicros() - end.sentMicros());
+        }
+
         if (end.offsets().first() >= partition.next) partition.processed.add(end);
         partition.next = end.offsets().last() + 1;
         partition.until = Math.max(partition.until, end.untilMicros());
     }
 
     /** Returns what ended a wait; null if nothing did. */
-    GroupEvent.Processed endOf(SendTimes.Wait wait) {
+    GroupEvent.Processed endOf(Wait wait) {
         return wait.ended() ? byTime.get(wait.to()) : null;
     }
 
-    // ---- What still waited at the end ----
-
     /** Adds the waits of records that were acknowledged and never processed. */
-    private void addOpen(OutageStream stream, Long over, long lastSign) {
-        Set<String> topics = new HashSet<>();
-        partitions.keySet().forEach(partition -> topics.add(partition.topic()));
-        List<SendTimes.Wait> open = new ArrayList<>();
-        int consumed = 0;
-        for (TopicPartition name : stream.sends.keySet()) {
+    private void addOpen(Writes writes, Map<TopicPartition, RunEvidence.Written> written, long end) {
+        Set<String> topics =
+                partitions.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        List<Long> starts = new ArrayList<>();
+        writes.partitions.forEach((name, track) -> {
             if (topics.contains(name.topic())) {
-                consumed++;
-                long end = over == null ? Math.max(lastSign, stream.endOf(name.topic())) : over;
-                open(name, stream.sends.get(name), end).ifPresent(open::add);
+                long since = waitingSince(name, track, written.get(name));
+                boolean isOpen = since != NEVER && end - since >= Wait.MIN_STALL_MICROS;
+                starts.add(isOpen ? since : NEVER);
+                if (isOpen) {
+                    byPartition.computeIfAbsent(name, _ -> new Track()).add(new Wait(since, end, false));
+                }
             }
+        });
+
+        if (!starts.isEmpty() && !starts.contains(NEVER)) {
+            all.add(new Wait(
+                    Math.max(
+                            all.lastProgress(),
+                            starts.stream().min(Long::compare).orElseThrow()),
+                    end,
+                    false));
         }
-        if (!open.isEmpty() && open.size() == consumed) addOpenForAll(open);
     }
 
-    private Optional<SendTimes.Wait> open(TopicPartition name, SendTimes sends, long end) {
+    /**
+     * @param written null if the writer doesn't report offsets, so that only a later acknowledgement shows a backlog
+     */
+    private long waitingSince(TopicPartition name, Track writes, RunEvidence.Written written) {
         Partition partition = partitions.getOrDefault(name, new Partition());
-        partition.isDrained = sends.lastOffset() >= 0 && sends.lastOffset() < partition.next;
         long last = Math.max(partition.until, begin);
-        long sent = sends.firstAcknowledgedSend(last);
-        long since = sent == SendTimes.NEVER ? last : sent;
-        boolean isProcessed = sends.lastOffset() < partition.next || sends.lastAcknowledgement() < begin;
-        if (isProcessed || end - since < OutageWaits.NOTICEABLE) return Optional.empty();
-        SendTimes.Wait wait = new SendTimes.Wait(since, end, false, last);
-        byPartition.computeIfAbsent(name, p -> new ArrayList<>()).add(wait);
-        return Optional.of(wait);
-    }
+        partition.isDrained =
+                written == null ? writes.lastProgress() < last + BEHIND : written.offset() < partition.next;
+        if (partition.isDrained || writes.lastProgress() < begin) {
+            return NEVER;
+        }
 
-    private void addOpenForAll(List<SendTimes.Wait> open) {
-        long last = partitions.values().stream()
-                .mapToLong(partition -> partition.until)
-                .max()
-                .orElse(begin);
-        long since = open.stream().mapToLong(SendTimes.Wait::from).min().orElse(last);
-        long end = open.stream().mapToLong(SendTimes.Wait::to).max().orElse(last);
-        all.add(new SendTimes.Wait(Math.max(last, since), end, false, last));
+        return writes.lastProgress() > last ? writes.progress.next(last) : last;
     }
-
-    // ---- How far behind ----
 
     /** Returns until when the records of a partition were behind after a wait; 0: never, NEVER: to the stream's end. */
-    long behindUntil(TopicPartition name, SendTimes.Wait wait) {
-        if (!wait.ended()) return OutageStream.NEVER;
+    long behindUntil(TopicPartition name, Wait wait) {
+        if (!wait.ended()) return NEVER;
+
         Partition partition = partitions.get(name);
         long behind = wait.length() < BEHIND ? 0 : endOf(wait).untilMicros();
-        for (GroupEvent.Processed records : partition.processed) {
-            if (records.timeMicros() < wait.to()) continue;
+        for (GroupEvent.Processed records :
+                TimeIndex.after(partition.processed, wait.to() - 1, GroupEvent.Processed::timeMicros)) {
             if (records.timeMicros() - records.sentMicros() < BEHIND) return behind;
             behind = records.untilMicros();
         }
-        return behind == 0 || partition.isDrained ? behind : OutageStream.NEVER;
+        return behind == 0 || partition.isDrained ? behind : NEVER;
     }
 }

@@ -2,7 +2,9 @@ package scripts.lib.analysis.outage;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import scripts.lib.analysis.events.Doubt;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
@@ -12,20 +14,26 @@ import scripts.lib.core.events.EventFields;
  * @param availability null when no producer is in the stream
  * @param unattributed the gaps that no fault explains, the longest first
  * @param stalls those of consumers that no fault explains, the longest first
- * @param proofs one for each outage, in the same order
+ * @param betweenFaults the longest stall of a writer or a consumer that no fault explains
+ * @param slowestRecord the longest time that one record waited for its acknowledgement or its consumer
+ * @param doubts why the events may hide something
  */
 public record OutageFindings(
         List<Outage> outages,
         Availability availability,
         List<Gap> unattributed,
         List<Stall> stalls,
-        List<Proof> proofs) {
+        Range betweenFaults,
+        Range slowestRecord,
+        Set<Doubt> doubts) {
     /** How many gaps without a fault are an event each. */
     private static final int MOST_WAITS = 100;
 
     /** Returns whether a consumer group worked when there was a fault. */
     public boolean haveConsumers() {
-        return outages.stream().anyMatch(outage -> !outage.consumers().isEmpty());
+        return outages.stream()
+                .flatMap(outage -> outage.consumers().stream())
+                .anyMatch(group -> !group.partitions().isEmpty());
     }
 
     /** Takes an event's type, and names and values in turn. */

@@ -1,161 +1,94 @@
 package scripts.lib.analysis.outage;
 
-import java.time.Instant;
+import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
+
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.checks.verdict.Result;
 
-/** Compares each fault's outage with the SLOs. An objective is met only if the events prove it. */
+/**
+ * Compares the figures with the SLOs. An objective is met if the highest value that the evidence allows is within the
+ * limit, and missed if the lowest one isn't.
+ */
 public final class OutageGate {
-    private static final double UNKNOWN = Double.POSITIVE_INFINITY;
-
-    /** With one of these remarks, a stall may have been longer than the events show. */
-    private static final List<String> UNWATCHED_WRITES =
-            List.of("note.no-producer", "note.no-sign", "note.no-writer", "note.too-short", "note.not-ended");
-
     /** @param subject names the fault, and is the same in every run of a pipeline */
-    public record Finding(OutageObjective objective, String subject, Result result, String text) {}
-
-    /** The true value lies between the bounds. The reason explains why they differ. */
-    private record Range(double leastMs, double mostMs, String reason) {
-        static Range exactly(double ms) {
-            return new Range(ms, ms, "");
-        }
-    }
+    public record Finding(OutageObjective objective, String subject, Range range, Result result, String text) {}
 
     private OutageGate() {}
 
-    public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives, int damagedLines) {
+    public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives) {
         List<Finding> results = new ArrayList<>();
         for (OutageObjective objective : objectives) {
             if (findings.outages().isEmpty()) {
-                results.add(judge(objective, "the run", new Range(0, UNKNOWN, "The events don't include any faults.")));
+                results.add(unknown(objective, "the run", "The events don't include any faults."));
             }
-            if (damagedLines > 0) {
-                results.add(judge(objective, "the damaged lines", new Range(0, UNKNOWN, "They may hide a fault.")));
+            if (!findings.doubts().isEmpty()) {
+                String reasons = findings.doubts().stream()
+                        .map(doubt -> doubt.key)
+                        .map(Outage.ENGLISH::text)
+                        .collect(Collectors.joining(" "));
+                results.add(unknown(objective, "the whole of the events", reasons));
             }
-            for (Outage outage : findings.outages()) {
-                results.add(judge(
-                        objective,
-                        "fault " + outage.number(),
-                        measure(objective.figure(), outage, findings.proofs().get(outage.number() - 1))));
+
+            if (objective.figure() == Figure.SLOWEST_RECORD) {
+                results.add(judge(objective, "all records", findings.slowestRecord(), ""));
+            } else {
+                findings.outages().forEach(outage -> results.add(judge(objective, outage)));
             }
-            if (objective.figure() == OutageObjective.Figure.STALL) {
-                double longestMs = findings.unattributed().stream()
-                        .mapToDouble(Gap::ms)
-                        .max()
-                        .orElse(0);
-                results.add(judge(objective, "the time between faults", Range.exactly(longestMs)));
+            if (objective.figure() == Figure.STALL) {
+                results.add(judge(objective, "the time between faults", findings.betweenFaults(), ""));
             }
         }
+
         return results;
     }
 
-    private static Finding judge(OutageObjective objective, String subject, Range range) {
-        String name = "The SLO " + objective.text();
-        double limitMs = objective.limit().toMillis();
-        if (range.mostMs <= limitMs) {
-            return new Finding(objective, subject, Result.PASS, name + " was met for " + subject + ".");
-        }
-        if (range.leastMs > limitMs) {
-            String value = (range.leastMs == range.mostMs ? "" : "at least ") + seconds(range.leastMs);
-            return new Finding(
-                    objective, subject, Result.FAIL, name + " was missed for " + subject + ", with " + value + ".");
-        }
-        return new Finding(
-                objective, subject, Result.INCOMPLETE, name + " can't be checked for " + subject + ". " + range.reason);
+    private static Finding judge(OutageObjective objective, Outage outage) {
+        Range writes = outage.figure(objective.figure());
+        List<GroupOutage> groups = objective.figure() == Figure.STALL ? outage.consumers() : List.of();
+        String where = groups.stream()
+                .filter(group -> group.stall().least() > writes.least())
+                .max(Comparator.comparingLong(group -> group.stall().least()))
+                .map(group -> " in the consumer group " + group.group())
+                .orElse("");
+
+        Range range = groups.stream().map(GroupOutage::stall).reduce(writes, Range::max);
+        return judge(objective, "fault " + outage.number(), range, where);
     }
 
-    private static Range measure(OutageObjective.Figure figure, Outage outage, Proof proof) {
-        Outage.Moments moments = outage.moments();
-        Optional<Gap> worst = Optional.ofNullable(outage.worst());
-        double stalledUntilMs = worst.filter(gap -> !gap.ended())
-                .map(gap -> outage.since(gap.to()))
-                .orElse(0.0);
-        return switch (figure) {
-            case STALL -> ofWrites(outage, proof, proof.longestStallMs());
-            case FIRST_WRITABLE ->
-                ofWrites(outage, proof, moments.firstAck() == null ? stalledUntilMs : outage.since(moments.firstAck()));
-            case ALL_WRITABLE ->
-                ofWrites(outage, proof, moments.lastAck() == null ? stalledUntilMs : outage.since(moments.lastAck()));
-            case CONTROLLER ->
-                proof.keptController()
-                        ? Range.exactly(0)
-                        : ofMoment(
-                                outage,
-                                moments.elected() == null
-                                        ? null
-                                        : moments.elected().at(),
-                                Outage.Note.ELECTED_BY,
-                                "The events don't show an election. Run watch-leaders with --events.");
-            case LEADERS ->
-                !proof.hitOnlyControllers()
-                        ? ofMoment(
-                                outage,
-                                moments.led(),
-                                Outage.Note.LED_BY,
-                                "The events don't show that every partition had a live leader again.")
-                        : Range.exactly(0);
-            case IN_SYNC -> proof.hitOnlyControllers() ? Range.exactly(0) : ofInSync(outage, proof);
+    private static Finding judge(OutageObjective objective, String subject, Range range, String where) {
+        Result result = range.against(objective.limit().toNanos() / 1000);
+        String outcome = switch (result) {
+            case PASS -> "was met for " + subject + ".";
+            case FAIL ->
+                "was missed for " + subject + ", with " + (range.isClose() ? "" : "at least ") + seconds(range.least())
+                        + where + ".";
+            case INCOMPLETE ->
+                "can't be checked for " + subject + ". " + describe(range) + Outage.ENGLISH.text(range.lack().key);
         };
+        return new Finding(objective, subject, range, result, "The SLO " + objective.text() + " " + outcome);
     }
 
-    private static Range ofInSync(Outage outage, Proof proof) {
-        Instant inSync = outage.moments().inSync();
-        if (inSync == null && proof.outOfSyncMs() > 0) {
-            String reason = "Replicas were still missing after " + seconds(proof.outOfSyncMs())
-                    + ", and no event shows that they rejoined.";
-            return new Range(proof.outOfSyncMs(), UNKNOWN, reason);
-        }
-        return ofMoment(
-                outage,
-                inSync,
-                Outage.Note.IN_SYNC_BY,
-                "The events don't show that the replicas left an ISR and rejoined it.");
-    }
-
-    private static Range ofWrites(Outage outage, Proof proof, double ms) {
-        Optional<Outage.Note> estimate = outage.remark("note.estimated");
-        if (estimate.isPresent()) {
-            return new Range(
-                    ms - secondsIn(estimate.get()) * 1e3,
-                    UNKNOWN,
-                    estimate.get().in(Outage.ENGLISH));
-        }
-        return UNWATCHED_WRITES.stream()
-                .flatMap(key -> outage.remark(key).stream())
-                .findFirst()
-                .map(note -> new Range(ms, UNKNOWN, note.in(Outage.ENGLISH)))
-                .orElse(
-                        proof.wasAlwaysWriting()
-                                ? Range.exactly(ms)
-                                : new Range(
-                                        ms,
-                                        UNKNOWN,
-                                        "No writer that ran to its end was sending all the time until the fault was"
-                                                + " reverted."));
-    }
-
-    private static Range ofMoment(Outage outage, Instant moment, String boundKey, String whyUnknown) {
-        if (moment == null) {
-            return new Range(0, UNKNOWN, whyUnknown);
+    private static String describe(Range range) {
+        if (range.isBounded()) {
+            return "The figure is between " + seconds(range.least()) + " and " + seconds(range.most()) + ". ";
         }
 
-        double ms = outage.since(moment);
-        return outage.remark(boundKey)
-                .map(note -> new Range(secondsIn(note) * 1e3, ms, note.in(Outage.ENGLISH)))
-                .orElse(Range.exactly(ms));
+        return range.least() > 0 ? "The figure is at least " + seconds(range.least()) + ". " : "";
     }
 
-    private static double secondsIn(Outage.Note note) {
-        return (Double) note.args()[0];
+    private static Finding unknown(OutageObjective objective, String subject, String reason) {
+        String text = "The SLO " + objective.text() + " can't be checked for " + subject + ". " + reason;
+        return new Finding(objective, subject, Range.upTo(NEVER, Range.Lack.WHOLE_EVENTS), Result.INCOMPLETE, text);
     }
 
-    private static String seconds(double ms) {
-        return String.format(Locale.ROOT, "%.2f s", ms / 1e3);
+    private static String seconds(long micros) {
+        return String.format(Locale.ROOT, "%.2f s", micros / 1e6);
     }
 
     /** Returns the worst result. */

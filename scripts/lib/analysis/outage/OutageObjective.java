@@ -10,14 +10,15 @@ import scripts.lib.core.cli.InputParser;
 
 /** An SLO for every fault of a run, such as stall=5s. */
 public record OutageObjective(String text, Figure figure, Duration limit) {
-    /** The columns of the first table of outages. */
+    /** The columns of the first table of outages, and the one figure of the whole run. */
     public enum Figure {
         STALL,
         CONTROLLER,
         LEADERS,
         FIRST_WRITABLE,
         ALL_WRITABLE,
-        IN_SYNC;
+        IN_SYNC,
+        SLOWEST_RECORD;
 
         @Override
         public String toString() {

@@ -85,6 +85,11 @@ public final class OutageSummary {
                 MESSAGES.text("outages.remark", outage.number(), outage.fault().in(MESSAGES)));
 
         longest(outage.partitions()).ifPresent(stall -> lines.add(describePhases("Writes", stall)));
+        Range range = outage.figure(OutageObjective.Figure.STALL);
+        if (range.isBounded() && !range.isClose()) {
+            lines.add(INDENT + MESSAGES.text("outages.stall-range", range.least() / 1e6, range.most() / 1e6));
+        }
+
         for (GroupOutage group : outage.consumers()) {
             longest(group.partitions()).ifPresent(stall -> lines.add(describePhases("Group " + group.group(), stall)));
             if (group.lags().values().stream().anyMatch(lag -> lag.behind() && lag.drained() == null)) {

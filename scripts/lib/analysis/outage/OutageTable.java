@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
@@ -103,11 +104,11 @@ public final class OutageTable {
     private List<List<List<String>>> tables() {
         if (findings.outages().isEmpty()) return List.of();
         List<List<String>> moments = new ArrayList<>(List.of(momentTitles()));
-        List<List<String>> phases = new ArrayList<>(List.of(phaseTitles("gap", Gap.Phase.OF_PRODUCERS, "producers")));
+        List<List<String>> phases = new ArrayList<>(List.of(phaseTitles("gap", Gap.Phase.OF_PRODUCERS)));
         for (Outage outage : findings.outages()) {
             moments.add(momentsOf(outage));
             for (Gap gap : shown(outage.partitions(), outage.all())) {
-                phases.add(phasesOf(outage, "", gap, Gap.Phase.OF_PRODUCERS, seconds(gap.measuredMs())));
+                phases.add(phasesOf(outage, "", gap, Gap.Phase.OF_PRODUCERS));
             }
         }
         return Stream.of(moments, phases)
@@ -139,31 +140,58 @@ public final class OutageTable {
 
     private List<String> momentsOf(Outage outage) {
         Outage.Moments moments = outage.moments();
+        boolean isStillDown = moments.restored() == null && moments.inSync() == null;
         return List.of(
                 "" + outage.number(),
                 outage.fault().in(words),
                 TIME.format(outage.fault().applied()),
                 elected(outage),
-                seen(outage, moments.led(), Outage.Note.LED_BY),
-                after(outage, moments.firstAck()),
-                after(outage, moments.lastAck()),
-                seen(outage, moments.inSync(), Outage.Note.IN_SYNC_BY),
-                seconds(outage.worst() == null ? null : outage.worst().ms()));
+                after(outage, moments.led(), Figure.LEADERS),
+                after(outage, moments.firstAck(), Figure.FIRST_WRITABLE),
+                after(outage, moments.lastAck(), Figure.ALL_WRITABLE),
+                isStillDown ? NONE : after(outage, moments.inSync(), Figure.IN_SYNC),
+                cell(
+                        outage.figure(Figure.STALL),
+                        outage.worst() == null ? null : outage.worst().ms(),
+                        "outages.seconds"));
     }
 
     private String elected(Outage outage) {
         Outage.Elected elected = outage.moments().elected();
         if (elected == null) return NONE;
-        String when = seen(outage, elected.at(), Outage.Note.ELECTED_BY);
+
+        // An election that the fault didn't cause has no range.
+        boolean isCaused = outage.figure(Figure.CONTROLLER).most() > 0;
+        String when = isCaused ? after(outage, elected.at(), Figure.CONTROLLER) : after(outage, elected.at());
         return elected.epoch() == null
                 ? words.text("outages.elected", elected.node(), when)
                 : words.text("outages.elected-epoch", elected.node(), elected.epoch(), when);
     }
 
-    /** A watcher's first look gives only an upper bound. */
-    private String seen(Outage outage, Instant moment, String boundKey) {
-        String time = after(outage, moment);
-        return moment != null && outage.hasRemark(boundKey) ? words.text("outages.by", time) : time;
+    private String after(Outage outage, Instant moment, Figure figure) {
+        return cell(outage.figure(figure), outage.since(moment), "outages.after");
+    }
+
+    /**
+     * Returns the observed value if the evidence allows no very different one, and the range otherwise.
+     *
+     * @param observedMs null if nothing was observed
+     */
+    private String cell(Range range, Double observedMs, String key) {
+        if (range.isClose() && observedMs != null) {
+            return words.text(key, Math.clamp(observedMs / 1e3, range.least() / 1e6, range.most() / 1e6));
+        }
+        if (range.isClose() && range.least() == 0) {
+            return NONE;
+        }
+
+        String least = words.text(key, range.least() / 1e6);
+        if (!range.isBounded()) {
+            return range.least() == 0 ? NONE : words.text("outages.at-least", least);
+        }
+
+        String most = words.text(key, range.most() / 1e6);
+        return range.isClose() ? most : words.text("outages.range", least, most);
     }
 
     private String after(Outage outage, Instant moment) {
@@ -173,12 +201,13 @@ public final class OutageTable {
     // ---- What it cost the consumers ----
 
     private List<List<String>> consumers() {
-        List<List<String>> rows = new ArrayList<>(List.of(phaseTitles("stall", Gap.Phase.OF_CONSUMERS, "drained")));
+        List<List<String>> rows = new ArrayList<>(List.of(phaseTitles("stall", Gap.Phase.OF_CONSUMERS)));
+        rows.getFirst().add(words.text("outages.drained"));
         for (Outage outage : findings.outages()) {
             for (GroupOutage group : outage.consumers()) {
                 for (Gap stall : shown(group.partitions(), group.all())) {
-                    String drained = drained(outage, group.lags().get(stall.of()));
-                    rows.add(phasesOf(outage, group.group() + ": ", stall, Gap.Phase.OF_CONSUMERS, drained));
+                    rows.add(phasesOf(outage, group.group() + ": ", stall, Gap.Phase.OF_CONSUMERS));
+                    rows.getLast().add(drained(outage, group.lags().get(stall.of())));
                 }
             }
         }
@@ -198,20 +227,18 @@ public final class OutageTable {
         return Stream.concat(shown, Stream.ofNullable(all)).toList();
     }
 
-    private List<String> phaseTitles(String first, List<Gap.Phase> phases, String last) {
+    private List<String> phaseTitles(String first, List<Gap.Phase> phases) {
         List<String> titles = new ArrayList<>(List.of("#", words.text("outages." + first)));
         phases.forEach(phase -> titles.add(heading(phase)));
         titles.add(words.text("outages.sum"));
-        titles.add(words.text("outages." + last));
         return titles;
     }
 
-    private List<String> phasesOf(Outage outage, String of, Gap gap, List<Gap.Phase> phases, String last) {
+    private List<String> phasesOf(Outage outage, String of, Gap gap, List<Gap.Phase> phases) {
         String name = gap.isOfAll() ? words.text("outages.all") : gap.name();
         List<String> row = new ArrayList<>(List.of("" + outage.number(), of + name));
         phases.forEach(phase -> row.add(seconds(gap.phases().ms().get(phase))));
         row.add(seconds(gap.phases().sum()));
-        row.add(last);
         return row;
     }
 
@@ -235,6 +262,7 @@ public final class OutageTable {
     /** Returns the remarks that don't belong to a single fault. */
     List<String> generalRemarks() {
         List<String> remarks = new ArrayList<>();
+        findings.doubts().forEach(doubt -> remarks.add(words.text(doubt.key)));
         if (findings.availability() != null) remarks.add(findings.availability().sentence(words));
         if (!findings.unattributed().isEmpty()) {
             remarks.add(unexplained(

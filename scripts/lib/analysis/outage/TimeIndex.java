@@ -22,6 +22,12 @@ final class TimeIndex {
         return sorted.subList(low, sorted.size());
     }
 
+    /** Returns the elements whose time is later than the first one, but not later than the second. */
+    static <T> List<T> between(List<T> sorted, long from, long until, ToLongFunction<T> time) {
+        List<T> later = after(sorted, from, time);
+        return later.subList(0, later.size() - after(later, until, time).size());
+    }
+
     /** Returns the last element whose time isn't later than the given one. */
     static <T> Optional<T> lastUntil(List<T> sorted, long at, ToLongFunction<T> time) {
         int count = sorted.size() - after(sorted, at, time).size();

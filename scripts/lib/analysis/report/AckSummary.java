@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
+import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.core.events.Event;
 
 /** The acknowledgements of a run: each of them while they are few, then counts and latencies by time. */
@@ -19,26 +20,25 @@ final class AckSummary {
 
     private final TimeBins perSecond = new TimeBins(1_000_000);
     private final TimeBins latencies = new TimeBins(50_000);
-    private final AckTimes times = new AckTimes();
     private final Histogram histogram = new Histogram(3);
     private List<Single> singles = new ArrayList<>();
     private long count;
     private long lastTime;
 
-    void add(Event event) {
-        long latencyUs = event.whole("latencyUs");
-        long time = event.time();
-        long records = event.whole("records", 1); // a witness reports whole batches
+    void add(RunEvent.Ack ack) {
+        long time = ack.send().at();
+        long latencyUs = time - ack.send().sent();
+        long records = ack.records(); // a witness reports whole batches
         count += records;
         lastTime = Math.max(lastTime, time);
         perSecond.count(time, records);
-        times.add(time);
         latencies.add(time, latencyUs);
         histogram.recordValue(Math.max(0, Math.min(latencyUs, LONGEST_US)));
         if (count > MOST_SINGLE) {
             singles = null;
         } else {
-            singles.add(new Single(time, latencyUs, event.whole("seq"), event.whole("partition")));
+            singles.add(new Single(
+                    time, latencyUs, ack.seq(), ack.send().partition().partition()));
         }
     }
 
@@ -49,10 +49,6 @@ final class AckSummary {
     AckRate rate() {
         long[] records = perSecond.counts();
         return new AckRate(Event.instant(perSecond.fromUs()), perSecond.widthUs() / 1_000_000, records);
-    }
-
-    AckTimes times() {
-        return times;
     }
 
     Histogram histogram() {
@@ -67,7 +63,6 @@ final class AckSummary {
     /** Puts what the page draws of them, and says what of it is summed up. */
     void putInto(Map<String, Object> page, List<ReportTranslator.Text> summedUp, LongToDoubleFunction seconds) {
         page.put("acks", count);
-        page.put("lastAck", last().map(seconds::applyAsDouble).orElse(null));
         page.put("rate", perSecond.forPage(seconds));
         if (perSecond.widthUs() > 1_000_000) {
             summedUp.add(ReportTranslator.Text.of("note.ack-intervals", perSecond.widthUs() / 1_000_000));

@@ -76,7 +76,14 @@ final class CheckResults {
         return lostRecords() > 0;
     }
 
+    /** A user's pipeline may have written other topics than those that it has checked, so they are named. */
     String describeNoLoss() {
+        String sentence = describeAbsenceOfLoss();
+        String topics = describeTopics(run.of(DELIVERY, LOAD));
+        return run.scenario().isEmpty() ? sentence + " " + translator.translate("check.covers", topics) : sentence;
+    }
+
+    private String describeAbsenceOfLoss() {
         if (!run.unchecked().isEmpty()) {
             return translator.translate("check.no-loss-unchecked");
         }

@@ -72,7 +72,8 @@ public final class ClusterView {
                     List<Integer> isr = ClusterNodes.ids(partition.isr());
                     List<Integer> replicas = ClusterNodes.ids(partition.replicas());
                     changes.add(Cli.newEvent(
-                            "dashboard", new LeaderEvent(topic, id, leader, LeaderEvent.UNKNOWN_EPOCH, isr, replicas)));
+                            "dashboard",
+                            new LeaderEvent(topic, id, leader, LeaderEvent.UNKNOWN_EPOCH, isr, replicas, true, null)));
                 }
             }
         });

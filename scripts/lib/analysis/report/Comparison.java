@@ -23,8 +23,31 @@ final class Comparison {
         unknownValue = translator.translate("web.compare.unknown");
     }
 
+    /** The lab's runs differ in their settings. A user's pipelines record few of those, so their stalls come first. */
+    String headline() {
+        String heading = ReportTranslator.capitalize(translator.translate("figure.write-stall"));
+        boolean arePipelines =
+                runs.stream().allMatch(run -> run.settings().stream().noneMatch(this::isScenario));
+        return describeResults().stream()
+                .filter(sentence -> arePipelines && sentence.startsWith(heading))
+                .findFirst()
+                .orElse(describeSettings());
+    }
+
+    private boolean isScenario(RunSetting setting) {
+        return setting.name().equals(translator.translate("setting.scenario"));
+    }
+
+    /** Returns the sentences that follow the headline. */
+    List<String> details() {
+        List<String> sentences = describeResults();
+        sentences.addFirst(describeSettings());
+        sentences.remove(headline());
+        return sentences;
+    }
+
     /** Returns a sentence that lists the settings that differ. The size of the load test counts as a setting. */
-    String describeSettings() {
+    private String describeSettings() {
         Set<String> names = settingNames();
         if (names.isEmpty()) {
             return translator.translate("compare.settings-unknown");
@@ -129,7 +152,7 @@ final class Comparison {
     }
 
     /** Compares the key figures of the completed runs, and names the aborted and unfinished runs. */
-    List<String> describeResults() {
+    private List<String> describeResults() {
         List<RunSummary> completed =
                 runs.stream().filter(run -> !run.aborted() && !run.isRunning()).toList();
         List<String> sentences = new ArrayList<>();

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
-import scripts.lib.core.events.Event;
 import scripts.lib.faults.model.MemberFault;
 
 /** What consumers did, as far as the stream says so: records processed by time, and the history of each group. */
@@ -76,41 +76,49 @@ final class ConsumerGroups {
         }
     }
 
-    void processed(Event event) {
-        long count = event.whole("records");
-        Group group = group(event);
-        group.topic = event.text("topic");
-        int partition = event.id("partition");
+    void add(RunEvent.Group event) {
+        Group group = group(event.group());
+        switch (event.change().orElse(null)) {
+            case GroupEvent.Processed records -> processed(group, records);
+            case GroupEvent.Commit _ -> {}
+            case GroupEvent.Change change -> {
+                member(event);
+                group.assigned += change.partitions().size();
+                if (group.assigned <= ASSIGNED
+                        && change.partitions().stream().allMatch(partition -> partition < PARTITIONS)) {
+                    group.history.accept(change);
+                }
+            }
+            case null -> member(event);
+        }
+    }
+
+    private void processed(Group group, GroupEvent.Processed event) {
+        group.topic = event.partition().topic();
+        int partition = event.partition().partition();
         if (partition < PARTITIONS) {
-            GroupEvent.of(event)
-                    .flatMap(group.history::accept)
+            group.history
+                    .accept(event)
                     .filter(wait -> wait.durationMicros() >= DRAWN_STALL_US)
                     .ifPresent(wait -> group.stalls
                             .computeIfAbsent(partition, p -> new LongestGaps(DRAWN_STALLS))
                             .add(wait.fromMicros(), wait.toMicros()));
         }
-        processed.count(event.time(), count);
+
+        long count = event.offsets().last() - event.offsets().first() + 1;
+        processed.count(event.reportedMicros(), count);
         records += count;
     }
 
-    void commitRefused(Event event) {
-        refusedCommits.count(event.time(), 1);
+    void commitRefused(long timeUs) {
+        refusedCommits.count(timeUs, 1);
     }
 
-    /** Takes that a member came, went, or owns other partitions. */
-    void member(Event event) {
-        String member = event.text("member");
-        if (members.size() < MEMBERS) members.add(member);
-        String state = event.text("state", "");
-        if (FAULTS_BY_STATE.containsKey(state) && faults.size() < MEMBERS) {
-            faults.add(new Fault(event.time(), member, state));
+    private void member(RunEvent.Group event) {
+        if (members.size() < MEMBERS) members.add(event.member());
+        if (FAULTS_BY_STATE.containsKey(event.state()) && faults.size() < MEMBERS) {
+            faults.add(new Fault(event.at(), event.member(), event.state()));
         }
-        Group group = group(event);
-        List<Integer> partitions = event.has("partitions") ? event.ids("partitions") : List.of();
-        group.assigned += partitions.size();
-        boolean isKept =
-                group.assigned <= ASSIGNED && partitions.stream().allMatch(partition -> partition < PARTITIONS);
-        if (isKept) GroupEvent.of(event).ifPresent(group.history::accept);
     }
 
     /** Returns what was done to members, in the order of time. */
@@ -129,8 +137,7 @@ final class ConsumerGroups {
         return !groups.isEmpty();
     }
 
-    private Group group(Event event) {
-        String name = event.text("group", "");
+    private Group group(String name) {
         boolean isListed = groups.size() < GROUPS || groups.containsKey(name);
         return groups.computeIfAbsent(isListed ? name : "others", group -> new Group());
     }

@@ -59,12 +59,12 @@ final class ConsumerIncidents {
         Fault first = batch.get(0);
         double faultSeconds = run.seconds(first.time());
 
-        Wait wait = new Wait(faultSeconds, List.of());
+        Wait wait = new Wait(faultSeconds, List.of(), false);
         int faultedMembers = batch.size();
         Optional<LongestGaps.Gap> longestStall = findLongestStall(first.time(), nextFaultUs);
         if (longestStall.isPresent()) {
             LongestGaps.Gap stall = longestStall.get();
-            wait = new Wait(run.seconds(stall.from()), splitIntoPhases(stall, first.time(), nextFaultUs));
+            wait = new Wait(run.seconds(stall.from()), splitIntoPhases(stall, first.time(), nextFaultUs), false);
             faultedMembers += countEarlierFaults(stall.from(), first);
         }
 

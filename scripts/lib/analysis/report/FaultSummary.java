@@ -84,7 +84,7 @@ final class FaultSummary {
 
     /** Summarizes the node faults. A run without any gets a summary of its link faults or, lastly, consumer faults. */
     Optional<StatusLine> statusLine() {
-        List<Outage> outages = run.costs.outages();
+        List<Outage> outages = run.outages();
         List<InjectedFault> nodeFaults = run.timeline.nodeFaults();
         if (!nodeFaults.isEmpty()) {
             return Optional.of(summarizeNodeFaults(nodeFaults, outages));

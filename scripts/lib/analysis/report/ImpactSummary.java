@@ -3,11 +3,11 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import scripts.lib.analysis.outage.Gap;
+import scripts.lib.core.writes.Stall;
 
 /** Summarizes how long a run's faults stalled producers and consumers, in one sentence for each. */
 final class ImpactSummary {
-    private static final double MIN_WRITE_STALL_SECONDS = Gap.MIN_NOTICEABLE_MICROS / 1e6;
+    private static final double MIN_WRITE_STALL_SECONDS = Stall.MIN_MS / 1e3;
     private static final double MIN_CONSUMER_STALL_SECONDS = 1;
 
     private final List<Incident> incidents;
@@ -38,7 +38,7 @@ final class ImpactSummary {
 
         List<String> sentences = new ArrayList<>();
         if (!writeStalls.isEmpty()) {
-            sentences.add(translator.translate("impact.writes", describeStalls(writeStalls)));
+            sentences.add(translator.translate("impact.writes", describeStalls(distinct(writeStalls))));
         }
         if (!consumerStalls.isEmpty()) {
             sentences.add(translator.translate("impact.consumers", describeStalls(consumerStalls)));
@@ -58,6 +58,23 @@ final class ImpactSummary {
         return remarks.size() == 1 ? List.of(ReportTranslator.capitalize(remarks.get(0)) + ".") : List.of();
     }
 
+    /** Faults that are injected during one stall share it, so the longest of overlapping stalls stands for all. */
+    private static List<Incident> distinct(List<Incident> stalls) {
+        List<Incident> distinct = new ArrayList<>();
+        for (Incident stall : stalls) {
+            Incident previous = distinct.isEmpty() ? null : distinct.getLast();
+            if (previous == null
+                    || stall.longestWait().fromSeconds()
+                            >= previous.longestWait().fromSeconds() + previous.seconds()) {
+                distinct.add(stall);
+            } else if (stall.seconds() >= previous.seconds()) {
+                distinct.set(distinct.size() - 1, stall);
+            }
+        }
+
+        return distinct;
+    }
+
     private String describeStalls(List<Incident> stalls) {
         if (stalls.size() == 1) {
             return describeStall(stalls.get(0));
@@ -74,7 +91,7 @@ final class ImpactSummary {
 
     private String describeStall(Incident stall) {
         String duration = translator.duration(stall.seconds());
-        return stall.isOver()
+        return !stall.isLowerBound()
                 ? translator.translate("impact.up-to", duration, stall.state())
                 : translator.translate("impact.at-least", duration, stall.state());
     }

@@ -50,8 +50,9 @@ public record Incident(
      * The wait of one partition, divided into consecutive phases.
      *
      * @param fromSeconds the start of the wait, measured from the start of the run
+     * @param mayBeLonger true if the evidence allows a much longer wait, for example in a partition without records
      */
-    record Wait(double fromSeconds, List<Phase> phases) {}
+    record Wait(double fromSeconds, List<Phase> phases, boolean mayBeLonger) {}
 
     /** Returns the short name of a kind of phase, for legends and chart labels. */
     static String phaseName(Gap.Phase kind, ReportTranslator translator) {
@@ -86,6 +87,11 @@ public record Incident(
     /** Returns the duration of the longest wait. */
     public double seconds() {
         return phases().stream().mapToDouble(Phase::seconds).sum();
+    }
+
+    /** Returns true if the duration is only a lower bound. */
+    boolean isLowerBound() {
+        return !isOver() || (longestWait.mayBeLonger && !isProvisional);
     }
 
     public boolean isOver() {

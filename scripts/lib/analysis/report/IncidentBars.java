@@ -69,7 +69,7 @@ final class IncidentBars {
 
     private String describeTotal(Incident incident) {
         String duration = translator.duration(incident.seconds());
-        if (!incident.isOver()) {
+        if (incident.isLowerBound()) {
             return translator.translate("web.bars.at-least", duration);
         }
         return incident.isProvisional() ? translator.translate("pending.so-far", duration) : duration;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
+import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.analysis.report.Incident.Phase;
 import scripts.lib.analysis.report.Incident.Wait;
 import scripts.lib.core.events.Event;
@@ -15,25 +16,20 @@ import scripts.lib.faults.timeline.InjectedFault;
 
 /** Builds a run's incidents from the outages of nodes and links, and merges them with the consumer incidents. */
 final class Incidents {
-    /** An ongoing stall is attributed to a fault if the last acknowledgement was this close to the fault. */
-    private static final double MAX_ACK_DISTANCE_SECONDS = 1;
-
-    private static final double MIN_ONGOING_STALL_SECONDS = 1;
-
     /** Shorter stalls without a fault aren't reported, because a busy machine can cause them. */
     private static final double MIN_UNEXPLAINED_STALL_SECONDS = 5;
 
     private final RunModel run;
     private final RunProgress progress;
     private final ReportTranslator translator;
-    private final Optional<Double> lastAckSeconds;
+    private final WriteEvidence writes;
     private final List<Incident> incidents = new ArrayList<>();
 
     private Incidents(RunModel run, RunProgress progress, ReportTranslator translator) {
         this.run = run;
         this.progress = progress;
         this.translator = translator;
-        lastAckSeconds = run.acks.last().map(run::seconds);
+        writes = new WriteEvidence(run);
     }
 
     /** Returns all incidents of the run in chronological order. */
@@ -42,9 +38,9 @@ final class Incidents {
     }
 
     private List<Incident> build() {
-        List<Outage> outages = run.costs.outages();
+        List<Outage> outages = run.outages();
         outages.forEach(this::addOutage);
-        run.costs.unexplained().ifPresent(this::addUnexplainedStall);
+        run.analysis().findings.unattributed().stream().findFirst().ifPresent(this::addUnexplainedStall);
         incidents.addAll(new ConsumerIncidents(run, progress, translator).build(outages.size() + 1));
 
         incidents.sort(Comparator.comparingDouble(Incident::atSeconds));
@@ -55,50 +51,32 @@ final class Incidents {
         double faultSeconds = run.seconds(Event.micros(outage.fault().applied()));
         Gap longestGap = outage.worst();
         Wait wait = longestGap == null
-                ? ongoingWait(outage, faultSeconds)
-                : new Wait(run.seconds(Event.micros(longestGap.from())), splitIntoPhases(outage, longestGap));
+                ? new Wait(faultSeconds, List.of(), false)
+                : new Wait(
+                        run.seconds(Event.micros(longestGap.from())),
+                        splitIntoPhases(outage, longestGap),
+                        !outage.figure(Figure.STALL).isClose());
 
         String name = outage.fault().in(translator.messages);
         String state = new FaultSummary(run, translator).describeState(outage);
         boolean isProvisional = isProvisional(outage);
-        String remark = isProvisional ? translator.translate("pending.writes") : noWaitRemark(outage, faultSeconds);
+        String remark = isProvisional ? translator.translate("pending.writes") : noWaitRemark(outage);
         incidents.add(new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional));
     }
 
     /**
-     * A producer reports a stall only when it ends, so a known stall is the longest only after every partition has
-     * accepted a new record. A fault without a known stall can still cause one until it has been reverted.
+     * A known stall is the longest only after every partition has accepted a new record. A fault without a known stall
+     * can still cause one until it has been reverted.
      */
     private boolean isProvisional(Outage outage) {
-        if (progress == RunProgress.ENDED || !run.producers.isAnyRunning()) {
+        if (progress == RunProgress.ENDED || !writes.isAnyRunning()) {
             return false;
         }
 
         Instant since = outage.worst() == null
                 ? outage.moments().restored()
                 : outage.fault().completed();
-        if (since == null) {
-            return true;
-        }
-
-        long recovered = run.partitions.countWrittenSince(Event.micros(since));
-        return recovered == 0 || recovered < run.partitions.countWritten();
-    }
-
-    /** Returns the wait of a running producer that has been stalled since the fault, or a wait without phases. */
-    private Wait ongoingWait(Outage outage, double faultSeconds) {
-        double stallSeconds = run.producers.silence(run.to) / 1e6;
-        boolean isStalledSinceFault = lastAckSeconds.isPresent()
-                && stallSeconds > MIN_ONGOING_STALL_SECONDS
-                && Math.abs(lastAckSeconds.get() - faultSeconds) < MAX_ACK_DISTANCE_SECONDS;
-        if (!isStalledSinceFault) {
-            return new Wait(faultSeconds, List.of());
-        }
-
-        String description = outage.hasRemark(Outage.Note.NO_QUORUM)
-                ? translator.translate("wait.open-quorum")
-                : translator.translate("wait.no-ack-yet");
-        return new Wait(lastAckSeconds.get(), List.of(new Phase(Gap.Phase.OPEN, stallSeconds, description)));
+        return since == null || !writes.areAllWrittenSince(Event.micros(since));
     }
 
     private List<Phase> splitIntoPhases(Outage outage, Gap gap) {
@@ -109,9 +87,6 @@ final class Incidents {
             }
         });
 
-        if (phases.isEmpty() && gap.ms() > 0) {
-            return List.of(new Phase(Gap.Phase.LEAD, gap.ms() / 1000, ""));
-        }
         return phases;
     }
 
@@ -159,25 +134,20 @@ final class Incidents {
         };
     }
 
-    private String noWaitRemark(Outage outage, double faultSeconds) {
+    private String noWaitRemark(Outage outage) {
+        if (outage.hasRemark("note.no-effect")) {
+            return translator.translate("wait.no-effect");
+        }
+        if (outage.hasRemark("note.no-producer")) {
+            return translator.translate("wait.no-producer");
+        }
         if (outage.hasRemark("note.no-writer")) {
             return translator.translate("wait.no-writer");
         }
 
-        boolean isSeenByLoad = outage.hasRemark("note.no-outage") && run.windows.recordsStalls();
-        if (!isSeenByLoad && lastAckSeconds.isEmpty()) {
-            return translator.translate("wait.no-producer");
-        }
-        if (!isSeenByLoad && lastAckSeconds.get() < faultSeconds) {
-            return translator.translate("wait.no-ack-after");
-        }
-        if (progress == RunProgress.RUNNING) {
-            // The live analysis sees only the stalls that producers report.
-            return translator.translate("pending.no-long-stall", run.leastGap());
-        }
-        return outage.hasRemark("note.only-back")
-                ? translator.translate("wait.stall-after-revert")
-                : translator.translate("wait.no-stall");
+        return outage.hasRemark("note.no-outage")
+                ? translator.translate("wait.no-stall")
+                : translator.translate("wait.unproven");
     }
 
     /** Adds the stall only if it is longer than every stall that a fault caused, because the verdict then cites it. */
@@ -192,7 +162,7 @@ final class Incidents {
         Phase phase = stall.ended()
                 ? new Phase(Gap.Phase.ACK, seconds, translator.translate("wait.first-ack"))
                 : new Phase(Gap.Phase.OPEN, seconds, translator.translate("wait.open"));
-        Wait wait = new Wait(startSeconds, List.of(phase));
+        Wait wait = new Wait(startSeconds, List.of(phase), false);
 
         String state = translator.translate("wait.unexplained");
         String title = stall.name() + ", " + state;

@@ -3,6 +3,8 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.analysis.outage.OutageObjective.Figure;
+import scripts.lib.analysis.outage.Range;
 
 /**
  * A formatted number that is used to compare runs, such as the count of lost records or the longest stall.
@@ -32,22 +34,24 @@ record KeyFigure(String value, String heading) {
             String value =
                     stallSeconds == 0 ? translator.translate("web.compare.unknown") : translator.duration(stallSeconds);
             figures.add(new KeyFigure(value, translator.translate("figure.consumer-stall")));
-        } else if (acknowledged > 0) {
+        } else if (!run.analysis().writes.writers.isEmpty()) {
             String value = formatLongestWriteStall(run, translator);
             figures.add(new KeyFigure(value, translator.translate("figure.write-stall")));
         }
         return figures;
     }
 
-    /** Producers don't report stalls below a threshold, so only an upper bound is known if they reported none. */
     private static String formatLongestWriteStall(RunModel run, ReportTranslator translator) {
-        long longestCompletedUs =
-                run.gaps.inOrder().mapToLong(LongestGaps.Gap::length).max().orElse(0);
-        long longestUs = Math.max(longestCompletedUs, run.producers.silence(run.to));
+        Range stall = run.outages().stream()
+                .map(outage -> outage.figure(Figure.STALL))
+                .reduce(run.analysis().writes.longestStall(), Range::max);
+        if (stall.least() == 0) {
+            return stall.isClose()
+                    ? translator.translate("web.writes.no-stall")
+                    : translator.translate("web.compare.unknown");
+        }
 
-        boolean isReported = longestCompletedUs > 0 || longestUs >= run.leastGap() * 1e6;
-        return isReported
-                ? translator.duration(longestUs / 1e6)
-                : translator.translate("web.figure.under", run.leastGap());
+        String duration = translator.duration(stall.least() / 1e6);
+        return stall.isClose() ? duration : translator.translate("web.bars.at-least", duration);
     }
 }

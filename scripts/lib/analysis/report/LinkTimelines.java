@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
+import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.cluster.network.Link;
-import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.LinkState;
 
 /** Records when each network link between two nodes was cut, slow or up. */
@@ -38,16 +38,15 @@ final class LinkTimelines {
 
     private final Map<Link, StateChanges<State>> changesByLink = new TreeMap<>();
 
-    void onEvent(Event event) {
-        Link link = new Link(event.id("from"), event.id("to"));
-        LinkState status = LinkState.of(event);
+    void add(RunEvent.Link event) {
+        Link link = new Link(event.from(), event.to());
         if (changesByLink.size() == MAX_LINKS && !changesByLink.containsKey(link)) {
             return;
         }
 
         StateChanges<State> changes =
                 changesByLink.computeIfAbsent(link, key -> new StateChanges<>(state -> state.status.ordinal()));
-        changes.add(event.at(), new State(status, event.whole("delayMs", 0)));
+        changes.add(event.at(), new State(event.state(), event.delayMs()));
     }
 
     /** Returns one row for each pair of nodes, or one row for each direction if the directions differ. */

@@ -9,6 +9,7 @@ import java.util.function.LongToDoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import scripts.lib.analysis.events.RunEvent.Latency;
 
 /** Adds up a run's load tests over time, and reduces the result to a size that a page can draw. */
 final class LoadChart {
@@ -17,12 +18,6 @@ final class LoadChart {
 
     /** Neighbors are combined if their figures differ by at most a factor. Each of these is tried in turn. */
     private static final double[] TOLERANCES = {1.05, 1.2, 1.5, 2, 4};
-
-    record Latency(double p50, double p99, double max) {
-        Latency worse(Latency other) {
-            return new Latency(Math.max(p50, other.p50), Math.max(p99, other.p99), Math.max(max, other.max));
-        }
-    }
 
     /** A time in which one load test had a constant rate. Times are in microseconds. */
     record Step(long from, long to, double rate, Latency latency) {}
@@ -75,9 +70,9 @@ final class LoadChart {
                 "from", column(points, point -> seconds.applyAsDouble(point.from)),
                 "rate", column(points, Point::rate),
                 "parts", parts,
-                "p50", column(points, point -> point.latency.p50),
-                "p99", column(points, point -> point.latency.p99),
-                "max", column(points, point -> point.latency.max));
+                "p50", column(points, point -> point.latency.p50()),
+                "p99", column(points, point -> point.latency.p99()),
+                "max", column(points, point -> point.latency.max()));
     }
 
     /** Passes on a point for each time between two boundaries in which a load test ran, and returns their number. */
@@ -138,7 +133,7 @@ final class LoadChart {
             if (first != null
                     && points.get(last).to == next.from
                     && isWithin(tolerance, first.rate(), next.rate())
-                    && isWithin(tolerance * tolerance, first.latency.max, next.latency.max)) {
+                    && isWithin(tolerance * tolerance, first.latency.max(), next.latency.max())) {
                 points.set(last, points.get(last).followedBy(next));
             } else {
                 points.add(next);

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
+import scripts.lib.analysis.outage.Track;
 
 /** The longest of many gaps, and how many shorter ones were left out. */
 final class LongestGaps {
-    /** From the last acknowledgement before it to the first one after it, in microseconds. */
+    /** The times are in microseconds. */
     record Gap(long from, long to) {
         long length() {
             return to - from;
@@ -32,8 +33,10 @@ final class LongestGaps {
         this.most = most;
     }
 
-    int size() {
-        return longest.size();
+    static LongestGaps of(Track track, int most) {
+        LongestGaps gaps = new LongestGaps(most);
+        track.waits().forEach(wait -> gaps.add(wait.from(), wait.to()));
+        return gaps;
     }
 
     long leftOut() {

@@ -1,24 +1,33 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
+import scripts.lib.analysis.events.RunEvent.Replicas;
+import scripts.lib.analysis.outage.Track;
+import scripts.lib.analysis.outage.Writes;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.stored.StoredNames;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /** A run as the page gets it: numbers and words for its panels and tables, times in seconds since the run's begin. */
 public final class PageData {
+    private static final int DRAWN_STALLS = 1_000;
+    private static final int DRAWN_FAULTS = 500;
+
     /** What is known of a run besides its events. */
     record Source(
             String name,
@@ -61,20 +70,27 @@ public final class PageData {
         if (run.windows.warmupIntervals() > 0) {
             summedUp.add(ReportTranslator.Text.of("note.warm-up", run.windows.warmupIntervals()));
         }
-        page.put("windows", new LoadChart(run.windows.tests()).forPage(summedUp, run::seconds));
+        page.put(
+                "windows", new LoadChart(run.windows.tests(run.analysis().writes.all)).forPage(summedUp, run::seconds));
         page.put("summaries", run.loadSummaries);
         page.put("errors", errors());
         page.put("curves", curves());
-        page.put("outages", run.costs.forPage(words, run::seconds));
-        if (run.costs.isFull()) {
-            summedUp.add(ReportTranslator.Text.of("note.too-large"));
-        }
+        page.put(
+                "outages",
+                run.outages().stream()
+                        .limit(DRAWN_FAULTS)
+                        .map(outage -> OutageRows.of(outage, words, run::seconds))
+                        .toList());
         page.put("cluster", source.cluster());
         page.put("summed", summedUp.stream().map(words::translate).toList());
         RunSummary summary = RunSummary.of(source.name(), run, source.end(), source.progress(), words);
         page.put("pending", summary.isRunning() ? pending(summary) : null);
         page.put("brokeOff", summary.aborted());
-        page.put("deeds", TimelineMarkers.of(run, summary.incidents(), words));
+        page.put(
+                "deeds",
+                TimelineMarkers.of(run, summary.incidents(), words).stream()
+                        .limit(2 * DRAWN_FAULTS)
+                        .toList());
         page.put(
                 "worst",
                 Incident.worst(summary.incidents()).stream()
@@ -84,6 +100,9 @@ public final class PageData {
                 "waits",
                 summary.incidents().stream()
                         .filter(incident -> !incident.phases().isEmpty())
+                        .sorted(Comparator.comparingDouble(Incident::seconds).reversed())
+                        .limit(DRAWN_FAULTS)
+                        .sorted(Comparator.comparingDouble(Incident::atSeconds))
                         .map(incident -> wait(incident))
                         .toList());
         return new OnPage(page, summary);
@@ -99,7 +118,7 @@ public final class PageData {
         Map<String, Object> pending = new LinkedHashMap<>();
         pending.put("faults", provisionalFaults);
         pending.put("failures", new CheckResults(run.result(Optional.empty()), words).failures());
-        WriteEvidence.of(run).ifPresent(writes -> pending.put("writes", writes.toReportJson(run::seconds)));
+        new WriteEvidence(run).despiteDisruption().ifPresent(writes -> pending.put("writes", writes));
         return pending;
     }
 
@@ -130,8 +149,7 @@ public final class PageData {
         page.put("firstDamage", source.damage().first());
         page.put("undrawn", run.unknownTypes);
         verdicts();
-        page.put("producer", run.producers.forPage(run::seconds));
-        page.put("waiting", run.producers.waiting(run::seconds));
+        page.put("writers", new WriteEvidence(run).writers());
     }
 
     private void verdicts() {
@@ -170,15 +188,19 @@ public final class PageData {
                 "isr",
                 Map.of(
                         "x", StateChanges.times(replicas, run::seconds),
-                        "inSync", StateChanges.values(replicas, IsrState::inSync),
-                        "replicas", StateChanges.values(replicas, IsrState::replicas),
-                        "urp", StateChanges.values(replicas, IsrState::underReplicated),
-                        "online", StateChanges.values(replicas, IsrState::online),
-                        "partitions", StateChanges.values(replicas, IsrState::partitions),
+                        "inSync", counts(replicas, Replicas::inSync),
+                        "replicas", counts(replicas, Replicas::all),
+                        "urp", counts(replicas, Replicas::underReplicated),
+                        "online", counts(replicas, Replicas::online),
+                        "partitions", counts(replicas, Replicas::partitions),
                         "frozen", frozen(replicas)));
         if (run.controllers.isThinned() || run.replicas.isThinned()) {
             summedUp.add(ReportTranslator.Text.of("note.state-intervals"));
         }
+    }
+
+    private static long[] counts(List<StateChanges.Change<IsrState>> replicas, ToIntFunction<Replicas> count) {
+        return StateChanges.values(replicas, state -> count.applyAsInt(state.replicas()));
     }
 
     /** Returns since when the metadata was frozen, -1 where it was not: of several watchers, the first to see it. */
@@ -205,30 +227,38 @@ public final class PageData {
     }
 
     private void gapsAndPartitions() {
-        page.put("gaps", run.gaps.forPage(run::seconds));
-        List<double[]> silences = run.gaps
-                .inOrder()
-                .flatMap(gap -> run.acks.times().findSilence(gap).stream())
-                .map(silence -> silence.forPage(run::seconds))
-                .toList();
-        page.put("silences", silences);
-        page.put("leastGap", run.leastGap());
-        if (run.gaps.leftOut() > 0) {
-            long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;
-            summedUp.add(ReportTranslator.Text.of("note.longest-stalls", all, RunModel.DRAWN_GAPS));
+        Writes writes = run.analysis().writes;
+        LongestGaps gaps = LongestGaps.of(writes.all, DRAWN_STALLS);
+        page.put("gaps", gaps.forPage(run::seconds));
+        if (gaps.leftOut() > 0) {
+            summedUp.add(ReportTranslator.Text.of("note.longest-stalls", gaps.leftOut() + DRAWN_STALLS, DRAWN_STALLS));
         }
-        page.put("partitions", run.partitions.forPage(run.replicas.inOrder(), summedUp, run::seconds));
+
+        long lastAck = writes.partitions.values().stream()
+                .mapToLong(Track::lastProgress)
+                .max()
+                .orElse(0);
+        page.put("lastAck", lastAck > 0 ? run.seconds(lastAck) : null);
+        page.put("longestWriteStall", writes.longestStall().least() / 1e6);
+        page.put(
+                "partitions",
+                run.partitions.forPage(writes.partitions, run.replicas.inOrder(), summedUp, run::seconds));
     }
 
     private void marksAndSteps() {
-        page.put("faults", run.timeline.nodeFaults().stream().map(this::mark).toList());
+        List<InjectedFault> faults = run.timeline.nodeFaults();
+        List<FaultTimeline.NodeTime> restorations = run.timeline.restorations();
+        page.put("faults", faults.stream().limit(DRAWN_FAULTS).map(this::mark).toList());
         page.put(
                 "restored",
-                run.timeline.restorations().stream()
+                restorations.stream()
+                        .limit(DRAWN_FAULTS)
                         .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
                         .toList());
-        if (run.marksLeftOut > 0) {
-            summedUp.add(ReportTranslator.Text.of("note.omitted-faults", run.marksLeftOut));
+
+        int leftOut = Math.max(0, faults.size() - DRAWN_FAULTS) + Math.max(0, restorations.size() - DRAWN_FAULTS);
+        if (leftOut > 0) {
+            summedUp.add(ReportTranslator.Text.of("note.omitted-faults", leftOut));
         }
         page.put("controllersOnly", run.controllersOnly);
         page.put("phases", run.steps.stream().map(this::step).toList());
@@ -238,7 +268,7 @@ public final class PageData {
         return Map.of(
                 "t", run.seconds(fault.at()),
                 "node", fault.node(),
-                "mode", FaultCosts.modeOf(fault),
+                "mode", OutageRows.modeOf(fault),
                 "isRunning", fault.kind().isPresent() && !fault.endsProcess(),
                 "isPowerLoss", fault.has(Effect.POWER_LOSS));
     }
@@ -251,8 +281,8 @@ public final class PageData {
 
     private List<Map<String, Object>> errors() {
         List<Map<String, Object>> errors = new ArrayList<>();
-        run.errors.forEach((error, tally) ->
-                errors.add(Map.of("error", error, "n", tally.count(), "first", run.seconds(tally.first()))));
+        run.errors.forEach((_, tally) ->
+                errors.add(Map.of("error", tally.example(), "n", tally.count(), "first", run.seconds(tally.first()))));
         return errors;
     }
 

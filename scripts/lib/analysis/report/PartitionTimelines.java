@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.outage.Track;
 
 /** Who led each partition, and when it waited, as far as the stream says so. */
 final class PartitionTimelines {
@@ -27,14 +29,10 @@ final class PartitionTimelines {
 
     private final Map<TopicPartition, Timeline> timelines = new LinkedHashMap<>();
 
-    /** A partition's leaders, gaps and acknowledgements. */
+    /** A partition's leaders. */
     static final class Timeline {
         private final TopicPartition partition;
         private final StateChanges<Long> leaders = new StateChanges<>(leader -> leader);
-        private final LongestGaps gaps = new LongestGaps(GAPS);
-        private long acks;
-        /** The time when the newest acknowledged record was sent. */
-        private long lastSentUs;
         /** From when on the stream has each change of the leader. */
         private long watchedSince = Long.MAX_VALUE;
         /** When the topic was found to be deleted, or 0. A later leader belongs to a new topic with that name. */
@@ -42,11 +40,6 @@ final class PartitionTimelines {
 
         private Timeline(TopicPartition partition) {
             this.partition = partition;
-        }
-
-        void acknowledged(long sentUs) {
-            acks++;
-            lastSentUs = Math.max(lastSentUs, sentUs);
         }
 
         /** Adds a leader that something saw in passing. */
@@ -65,10 +58,6 @@ final class PartitionTimelines {
 
         private boolean exists() {
             return deletedUs == 0;
-        }
-
-        LongestGaps gaps() {
-            return gaps;
         }
     }
 
@@ -92,25 +81,17 @@ final class PartitionTimelines {
         return timelines.values().stream().filter(Timeline::exists);
     }
 
-    /** Returns the number of partitions that have acknowledged any record. */
-    long countWritten() {
-        return existing().filter(timeline -> timeline.acks > 0).count();
-    }
-
-    /** Returns the number of partitions that have acknowledged a record that was sent after the given time. */
-    long countWrittenSince(long timeUs) {
-        return existing()
-                .filter(timeline -> timeline.acks > 0 && timeline.lastSentUs > timeUs)
-                .count();
-    }
-
     /** Returns those that have something to show before those that do not; in the order of their names. */
     List<Map<String, Object>> forPage(
+            Map<TopicPartition, Track> writes,
             List<StateChanges.Change<IsrState>> replicas,
             List<ReportTranslator.Text> summedUp,
             LongToDoubleFunction seconds) {
-        Comparator<Timeline> byInterest = Comparator.comparing((Timeline timeline) -> timeline.acks == 0)
-                .thenComparing(timeline -> timeline.gaps.size() == 0)
+        writes.keySet().stream().filter(partition -> partition.partition() >= 0).forEach(this::of);
+        Function<Timeline, Track> trackOf = timeline -> writes.getOrDefault(timeline.partition, new Track());
+        Comparator<Timeline> byInterest = Comparator.comparing(
+                        (Timeline timeline) -> trackOf.apply(timeline).lastProgress() < 0)
+                .thenComparing(timeline -> trackOf.apply(timeline).waits().isEmpty())
                 .thenComparing(timeline -> -timeline.leaders.size())
                 .thenComparing(BY_NAME);
         List<Timeline> drawn =
@@ -120,18 +101,22 @@ final class PartitionTimelines {
             summedUp.add(ReportTranslator.Text.of("note.partition-limit", count, drawn.size()));
         }
         return drawn.stream()
-                .map(timeline -> forPage(timeline, replicas, seconds))
+                .map(timeline -> forPage(timeline, trackOf.apply(timeline), replicas, seconds))
                 .toList();
     }
 
     private static Map<String, Object> forPage(
-            Timeline timeline, List<StateChanges.Change<IsrState>> replicas, LongToDoubleFunction seconds) {
+            Timeline timeline,
+            Track writes,
+            List<StateChanges.Change<IsrState>> replicas,
+            LongToDoubleFunction seconds) {
         List<StateChanges.Change<Long>> leaders = leaders(timeline, replicas);
-        Map<String, Object> page = new HashMap<>(Map.of("topic", timeline.partition.topic(), "acks", timeline.acks));
+        Map<String, Object> page =
+                new HashMap<>(Map.of("topic", timeline.partition.topic(), "isWritten", writes.lastProgress() > 0));
         page.put("p", timeline.partition.partition());
         page.put("x", StateChanges.times(leaders, seconds));
         page.put("leader", StateChanges.values(leaders, leader -> leader));
-        page.put("gaps", timeline.gaps.forPage(seconds));
+        page.put("gaps", LongestGaps.of(writes, GAPS).forPage(seconds));
         return page;
     }
 
@@ -158,6 +143,6 @@ final class PartitionTimelines {
     }
 
     private static boolean refutes(IsrState state, long leader) {
-        return leader < 0 ? state.online() == state.partitions() : !state.hasBroker(leader);
+        return leader < 0 ? state.replicas().online() == state.replicas().partitions() : !state.hasBroker(leader);
     }
 }

@@ -7,16 +7,16 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.events.Event;
 
-/**
- * Collects what a run's verdict depends on besides its checks: the objectives, unchecked records and mixed clusters.
- */
+/** Collects what a run's verdict depends on besides its checks: the objectives, and the unchecked records. */
 final class PipelineResults {
     private static final int MAX_OBJECTIVES = 20;
     private static final int MAX_WRITERS = 10_000;
@@ -29,34 +29,29 @@ final class PipelineResults {
     private final Map<Writer, Long> acknowledged = new HashMap<>();
     private final Set<Writer> checked = new HashSet<>();
     private final Map<Long, Long> loadRecordsByTime = new HashMap<>();
-    private final Set<String> clusterIds = new HashSet<>();
 
-    /** Two are enough to show that the events don't belong together. */
-    void addCluster(String id) {
-        if (clusterIds.size() < 2) {
-            clusterIds.add(id);
-        }
-    }
-
-    void addObjective(Event event) {
-        Severity known = event.denies("met") ? Severity.FAIL : Severity.PASS;
-        Severity severity = event.has("met") ? known : Severity.INCOMPLETE;
+    void addObjective(RunEvent.Objective objective) {
+        Severity severity = objective
+                .isMet()
+                .map(isMet -> isMet ? Severity.PASS : Severity.FAIL)
+                .orElse(Severity.INCOMPLETE);
         if (objectives.stream().filter(line -> line.severity() == severity).count() < MAX_OBJECTIVES) {
-            objectives.add(new StatusLine(severity, event.text("text")));
+            objectives.add(new StatusLine(severity, objective.text()));
         }
     }
 
-    void addAcknowledgement(Event event) {
-        boolean isNamed = event.text("source", "").equals(LEDGER_WRITER);
-        Writer writer = new Writer(event.text("topic"), isNamed ? event.text("producer", "") : "");
+    void addAcknowledgement(RunEvent.Ack ack) {
+        RunEvent.Send send = ack.send();
+        Writer writer =
+                new Writer(send.partition().topic(), send.source().equals(LEDGER_WRITER) ? send.producer() : "");
         if (acknowledged.size() < MAX_WRITERS || acknowledged.containsKey(writer)) {
-            acknowledged.merge(writer, event.whole("records", 1), Long::sum);
+            acknowledged.merge(writer, ack.records(), Long::sum);
         }
     }
 
-    void addLoadSummary(Event event) {
-        if (!Boolean.TRUE.equals(event.value("steady"))) {
-            loadRecordsByTime.put(event.time(), event.whole("records", 0));
+    void addLoadSummary(RunEvent.LoadSummary summary) {
+        if (!summary.isSteady()) {
+            loadRecordsByTime.put(summary.at(), summary.records());
         }
     }
 
@@ -71,18 +66,31 @@ final class PipelineResults {
                 .forEach(name -> checked.add(new Writer(topic, name.toString().replaceFirst(".*/", ""))));
     }
 
-    /** Returns the worst first. The lab checks all of its records, so only a user's pipeline can have others. */
-    List<StatusLine> lines(RunResult result, boolean isLab, ReportTranslator translator) {
+    /**
+     * Returns the worst first.
+     *
+     * @param doubts the reasons why the events may hide a result
+     */
+    List<StatusLine> lines(List<String> doubts) {
         List<StatusLine> lines = new ArrayList<>(objectives);
-        long unchecked = isLab || result.checks().isEmpty() ? 0 : countUnchecked(result);
-        if (unchecked > 0) {
-            lines.add(new StatusLine(Severity.INCOMPLETE, translator.translate("check.not-all-checked", unchecked)));
-        }
-        if (!isLab && clusterIds.size() > 1) {
-            lines.add(0, new StatusLine(Severity.INCOMPLETE, translator.translate("check.several-clusters")));
-        }
+        doubts.forEach(text -> lines.add(new StatusLine(Severity.INCOMPLETE, text)));
         lines.sort(Comparator.comparing(StatusLine::severity));
         return lines;
+    }
+
+    Optional<String> describeUnchecked(List<String> writtenTopics, RunResult result, ReportTranslator translator) {
+        long records = result.checks().isEmpty() ? 0 : countUnchecked(result);
+        if (records > 0) {
+            return Optional.of(translator.translate("check.not-all-checked", records));
+        }
+
+        List<CheckResult> deliveries = result.of(Check.DELIVERY, Check.LOAD);
+        List<String> topics = new ArrayList<>(writtenTopics);
+        deliveries.forEach(verdict -> topics.removeIf(
+                topic -> List.of(topic, "").contains(verdict.subject().topic())));
+        return deliveries.isEmpty() || topics.isEmpty()
+                ? Optional.empty()
+                : Optional.of(translator.translate("check.topics-unchecked", translator.list(topics)));
     }
 
     /** If no producer was checked at all, the checks' own results already say so. */

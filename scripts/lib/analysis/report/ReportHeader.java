@@ -37,8 +37,8 @@ final class ReportHeader {
 
     private Html renderComparison() {
         Comparison comparison = new Comparison(runs, translator);
-        Html summary = Html.of("div").with("class", "verdict").add(Html.of("h1", comparison.describeSettings()));
-        for (String sentence : comparison.describeResults()) {
+        Html summary = Html.of("div").with("class", "verdict").add(Html.of("h1", comparison.headline()));
+        for (String sentence : comparison.details()) {
             summary.add(Html.of("p", sentence));
         }
         comparison

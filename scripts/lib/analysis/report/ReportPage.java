@@ -147,7 +147,7 @@ public final class ReportPage {
                 runs.stream().map(run -> run.forPage(words).summary()).toList();
         if (runs.size() == 1) return summaries.get(0).headline().sentence();
         Comparison comparison = new Comparison(summaries, words);
-        return String.join(" ", comparison.describeSettings(), String.join(" ", comparison.describeAbortedRuns()))
+        return String.join(" ", comparison.headline(), String.join(" ", comparison.describeAbortedRuns()))
                 .strip();
     }
 

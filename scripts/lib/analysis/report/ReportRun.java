@@ -1,5 +1,7 @@
 package scripts.lib.analysis.report;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,6 +25,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
+import scripts.lib.analysis.events.Doubt;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
@@ -33,6 +37,7 @@ import scripts.lib.core.util.Notices;
 /** A run: its event files and latency files, read as far as they go, and what is kept of them for the page. */
 public final class ReportRun implements Consumer<Map<String, Object>> {
     private static final long LATENCY_INTERVAL_NANOS = 2_000_000_000L;
+    private static final int MIN_HOURS_BETWEEN_RUNS = 12;
 
     /** {@link RunNames} replaces the name if another run on the page has the same one. */
     public String name;
@@ -48,6 +53,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     private final RunModel model;
     private final Map<Path, EventReader> followed = new LinkedHashMap<>();
     private final Map<Path, Long> sizes = new HashMap<>();
+    private final Map<Object, LongSummaryStatistics> timesByInput = new HashMap<>();
     /** Followed files with histograms that are not named like one. */
     private final Set<Path> othersLatencyFiles = new HashSet<>();
     /** The unit of latency files that do not say it, or null. */
@@ -147,7 +153,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Returns what the faults of a run cost that has ended. */
     public synchronized OutageFindings outages() {
-        return model.costs.findings();
+        return model.analysis().findings;
     }
 
     /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
@@ -241,24 +247,53 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Reads everything once. */
     public void readAll() throws IOException {
-        model.costs.expectFinishedRun();
         if (stdin != null) readStdin();
         for (Path file : files) {
             try (BufferedInputStream in = new BufferedInputStream(TextFile.open(file.toFile()))) {
                 if (isLatencyFile(file) || LatencyFile.begins(in)) {
                     latencyFiles.add(file);
                 } else {
-                    reader().readAll(in);
+                    readAll(file, in);
                 }
             } catch (IOException e) {
                 throw new Cli.Exit(2, "Can't read " + file + ": " + TextFile.describeError(e) + ".");
             }
         }
+        if (folder == null) {
+            requireOneRun();
+        }
         readLatencies();
     }
 
     public void readStdin() throws IOException {
-        reader().readAll(TextFile.decode(stdin));
+        readAll(stdin, TextFile.decode(stdin));
+    }
+
+    private void readAll(Object input, InputStream in) throws IOException {
+        EventReader reader = reader(input);
+        reader.readAll(in);
+        synchronized (this) {
+            if (reader.hasUnfinishedLine()) {
+                model.evidence.add(Doubt.UNFINISHED_LINE);
+            }
+        }
+    }
+
+    /** Files whose events are far apart come from different runs, whose common chart would show neither. */
+    private synchronized void requireOneRun() {
+        long endUs = Long.MAX_VALUE;
+        for (LongSummaryStatistics times : timesByInput.values().stream()
+                .sorted(Comparator.comparingLong(LongSummaryStatistics::getMin))
+                .toList()) {
+            boolean isFirst = endUs == Long.MAX_VALUE;
+            long hours = isFirst ? 0 : MICROSECONDS.toHours(times.getMin() - endUs);
+            Cli.require(
+                    hours < MIN_HOURS_BETWEEN_RUNS,
+                    "The files seem to come from different runs, because " + hours
+                            + " hours lie between them. To compare"
+                            + " the runs, pass a directory for each. To show them as one run, join the files.");
+            endUs = isFirst ? times.getMax() : Math.max(endUs, times.getMax());
+        }
     }
 
     /** Reads what the files have more than the last time. */
@@ -300,7 +335,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         long before = Objects.requireNonNullElse(sizes.put(file, size), 0L);
         if (size == before) return; // a packed file is read from its beginning to get to the rest
         if (size < before) followed.remove(file);
-        EventReader reader = followed.computeIfAbsent(file, f -> reader());
+        EventReader reader = followed.computeIfAbsent(file, this::reader);
         try (BufferedInputStream in = new BufferedInputStream(TextFile.open(file.toFile()))) {
             if (before == 0 && LatencyFile.begins(in)) {
                 othersLatencyFiles.add(file);
@@ -341,22 +376,26 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     // ---- Events ----
 
-    private EventReader reader() {
-        return new EventReader(this::event, this::damaged);
+    private EventReader reader(Object input) {
+        return new EventReader(event -> event(input, event), this::damaged);
     }
 
-    private synchronized void event(Event event) {
+    private synchronized void event(Object input, Event event) {
         if (event.has("ts") && event.has("type")) {
             if (model.ownPage.isEmpty() && event.type().equals("crash-test-verdict")) {
                 note("note.crash-test");
             }
-            model.accept(event);
+            model.accept(input, event);
+            timesByInput
+                    .computeIfAbsent(input, _ -> new LongSummaryStatistics())
+                    .accept(event.time());
         } else {
             foreignLines++;
         }
     }
 
     private synchronized void damaged(EventReader.Damage damage) {
+        model.evidence.add(Doubt.DAMAGED_LINES);
         if (damagedLines++ == 0) firstDamage = damage.fault();
     }
 
@@ -364,7 +403,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     @Override
     public void accept(Map<String, Object> event) {
         try {
-            event(new Event(event));
+            event(this, new Event(event));
         } catch (RuntimeException e) {
             // One bad event must not end the watcher that emitted it.
             damaged(new EventReader.Damage(1, e.getMessage()));

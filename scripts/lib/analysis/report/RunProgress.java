@@ -42,7 +42,9 @@ enum RunProgress {
     private static boolean isFullyChecked(RunModel run) {
         long lastCheckUs = run.verdicts.latestTimeUs();
         boolean hasContinued = Stream.concat(
-                        run.acks.last().stream(),
+                        Stream.of(
+                                run.analysis().writes.all.lastProgress(),
+                                run.acks.last().orElse(0L)),
                         run.timeline.nodeFaults().stream().map(InjectedFault::at))
                 .anyMatch(timeUs -> timeUs > lastCheckUs);
         boolean hasLostNode = run.nodes.values().stream().anyMatch(node -> hasFailedAfter(node, lastCheckUs));

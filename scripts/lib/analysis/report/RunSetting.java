@@ -90,6 +90,8 @@ record RunSetting(String name, String value, String description) {
 
         List<CheckResult> verdicts = run.result(Optional.empty()).of(Check.LOAD);
         long records = verdicts.isEmpty() ? sent : CheckResult.sum(verdicts, Count.ACKNOWLEDGED);
-        return records == 0 ? "" : translator.translate("web.setting.records", records);
+
+        // Outside the lab, the count is often a result, because the load test has run for a fixed time.
+        return records == 0 || run.setup.isEmpty() ? "" : translator.translate("web.setting.records", records);
     }
 }

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import scripts.lib.analysis.events.Doubt;
+import scripts.lib.analysis.outage.Outage;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 
 /**
@@ -40,12 +43,13 @@ record RunSummary(
             ReportTranslator translator) {
         boolean isRunning = progress == RunProgress.RUNNING;
         Headline headline = isRunning ? Headline.pending(run, translator) : Headline.of(run, verdictFile, translator);
-        List<StatusLine> results = run.pipeline.lines(run.result(verdictFile), !run.setup.isEmpty(), translator);
+        List<StatusLine> results = run.pipeline.lines(doubts(run, verdictFile, translator));
         headline = isRunning ? headline : headline.with(results);
 
         List<Incident> incidents = Incidents.of(run, progress, translator);
-        List<String> impact =
-                new ImpactSummary(incidents, run.costs.unexplained().isPresent(), translator).sentences();
+        List<String> impact = new ImpactSummary(
+                        incidents, !run.analysis().findings.unattributed().isEmpty(), translator)
+                .sentences();
         List<StatusLine> extraLines = extraStatusLines(run, translator);
         boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
 
@@ -63,7 +67,7 @@ record RunSummary(
                 KeyFigure.of(run, translator),
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()),
-                run.evidence);
+                run.evidenceTable);
     }
 
     /** Returns false if no fault caused a wait and all faults share one remark, which the headline already covers. */
@@ -71,6 +75,26 @@ record RunSummary(
         return (isRunning() && !incidents.isEmpty())
                 || incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())
                 || incidents.stream().map(Incident::noWaitRemark).distinct().count() > 1;
+    }
+
+    /** The lab checks all of its records, so only a user's pipeline can have others. */
+    private static List<String> doubts(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
+        List<String> doubts = new ArrayList<>();
+        if (run.setup.isEmpty() && run.evidence.clusterIds.size() > 1) {
+            doubts.add(translator.translate("check.several-clusters"));
+        }
+        if (run.setup.isEmpty()) {
+            run.pipeline
+                    .describeUnchecked(run.analysis().writes.topics(), run.result(verdictFile), translator)
+                    .ifPresent(doubts::add);
+        }
+
+        // A verdict file doesn't depend on the events, and a writer that still runs hides no result.
+        Messages messages = Messages.of(translator.language, Outage.MESSAGES);
+        run.analysis().findings.doubts().stream()
+                .filter(doubt -> verdictFile.isEmpty() && doubt != Doubt.UNFINISHED_WRITER)
+                .forEach(doubt -> doubts.add(messages.text(doubt.key)));
+        return doubts;
     }
 
     /** Returns the status lines that don't come from a check. */

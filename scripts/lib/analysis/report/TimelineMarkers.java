@@ -37,7 +37,7 @@ final class TimelineMarkers {
         TimelineMarkers timeline = new TimelineMarkers(run, translator);
         incidents.stream().filter(Incident::isFault).forEach(timeline::addFault);
         timeline.addNodeRecoveries();
-        run.costs.outages().forEach(timeline::addLinkRecovery);
+        run.outages().forEach(timeline::addLinkRecovery);
 
         return timeline.markers.stream()
                 .sorted(Comparator.comparingDouble(Marker::seconds))

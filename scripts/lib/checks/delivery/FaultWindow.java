@@ -140,7 +140,7 @@ public record FaultWindow(int node, String mode, long at, long until) {
             List<FaultWindow> partitions = partitions();
             List<InjectedFault> nodeFaults = timeline.nodeFaults();
             for (InjectedFault fault : nodeFaults) {
-                long endMicros = endMicros(fault, FaultTimeline.nextFaultAt(fault, nodeFaults));
+                long endMicros = endMicros(fault, timeline.nextFaultAt(fault));
                 FaultWindow window = ofMicros(fault.node(), fault.mode(), fault.at(), endMicros);
                 windows.add(window);
                 if (fault.usesLinks()) {
@@ -154,7 +154,7 @@ public record FaultWindow(int node, String mode, long at, long until) {
         }
 
         private long endMicros(InjectedFault fault, long nextFaultMicros) {
-            Optional<Long> reverted = timeline.revertedAt(fault, nextFaultMicros);
+            Optional<Long> reverted = timeline.revertedAt(fault).filter(at -> at < nextFaultMicros);
             long endMicros = Math.min(
                     nextFaultMicros, reverted.map(inSyncMicros::ceiling).orElse(FaultTimeline.NEVER));
             return endMicros == FaultTimeline.NEVER ? reverted.orElse(endMicros) : endMicros;

@@ -5,7 +5,11 @@ package scripts.lib.clients.witness;
  *
  * @param transaction the batch's transaction, or null if the producer isn't transactional
  */
-record InFlightBatch(WitnessedProducer producer, WitnessedProducer.Attempt attempt, Transaction transaction) {
+record InFlightBatch(
+        WitnessedProducer producer,
+        WitnessedProducer.Attempt attempt,
+        Transaction transaction,
+        WitnessedStalls.Send send) {
     /** No client buffers a record for longer by default, so the application must have set any older timestamp. */
     private static final long MAX_BUFFERING_US = 300_000_000;
 
@@ -24,9 +28,8 @@ record InFlightBatch(WitnessedProducer producer, WitnessedProducer.Attempt attem
      * Estimates when the application started to wait, in microseconds since the epoch. This can be long before the
      * request, because a client can't send while the partition has no leader.
      */
-    long waitStartUs() {
-        long createdMs = batch().oldestTimestampMs();
-        long sentUs = attempt.sentAtUs();
+    static long waitStartUs(Batch batch, long sentUs) {
+        long createdMs = batch.oldestTimestampMs();
 
         boolean isPlausible = createdMs <= sentUs / US_PER_MS && createdMs > (sentUs - MAX_BUFFERING_US) / US_PER_MS;
         return isPlausible ? createdMs * US_PER_MS : sentUs;

@@ -46,6 +46,7 @@ public final class WitnessLedger implements Closeable {
     final Topics topics;
     final Transactions transactions = new Transactions();
     final WitnessedConsumers consumers;
+    public final WitnessedStalls stalls;
 
     /** The ledger records this, so that a repeated check has the same result. Set it before clients connect. */
     public Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
@@ -90,6 +91,7 @@ public final class WitnessLedger implements Closeable {
 
         lines = new LedgerLines(file);
         topics = new Topics(lookup);
+        stalls = new WitnessedStalls(runId, reporter);
         consumers = new WitnessedConsumers(runId, lines, topics, clockUs);
     }
 
@@ -119,7 +121,9 @@ public final class WitnessLedger implements Closeable {
         if (transaction != null) {
             transaction.onSend(client, batch);
         }
-        return new InFlightBatch(producer, producer.onSend(batch, clockUs.getAsLong()), transaction);
+        long nowUs = clockUs.getAsLong();
+        WitnessedStalls.Send send = stalls.sent(batch, nowUs - InFlightBatch.waitStartUs(batch, nowUs));
+        return new InFlightBatch(producer, producer.onSend(batch, nowUs), transaction, send);
     }
 
     /** Keeps a slow reader of the events from delaying the clients, until the returned queue is full. */
@@ -181,6 +185,8 @@ public final class WitnessLedger implements Closeable {
 
     /** Records the outcome of a batch. An acknowledgement within an open transaction is deferred until it ends. */
     synchronized void recordOutcome(InFlightBatch sent, Outcome outcome) {
+        sent.send().end(outcome.kind() == Kind.ACKNOWLEDGED);
+
         Transaction transaction = sent.transaction();
         if (outcome == Outcome.NO_RESPONSE && isProxyClosing) {
             writeOutcome(sent, Outcome.UNOBSERVED);
@@ -267,16 +273,19 @@ public final class WitnessLedger implements Closeable {
         long seq = sent.sequences()[lastIndex];
         String topic = sent.batch().topic().name;
         int partition = sent.batch().partition();
-        long latencyUs = clockUs.getAsLong() - sent.waitStartUs();
+        long latencyUs = clockUs.getAsLong()
+                - InFlightBatch.waitStartUs(sent.batch(), sent.attempt().sentAtUs());
         String producer = sent.producer().name;
 
         if (outcome.kind() == Kind.ACKNOWLEDGED) {
             long offset = outcome.baseOffset() + lastIndex;
-            reporter.emit(new AckEvent(seq, 1, null, topic, partition, offset, lastIndex + 1, latencyUs, producer));
+            reporter.emit(new AckEvent(
+                    seq, 1, null, topic, partition, offset, lastIndex + 1, latencyUs, producer, stalls.writer));
         } else {
             String kind = outcome.kind().jsonName();
             String error = outcome.error().name();
-            reporter.emit(new SendErrorEvent(seq, 1, kind, topic, partition, null, latencyUs, producer, error, ""));
+            reporter.emit(new SendErrorEvent(
+                    seq, 1, kind, topic, partition, null, latencyUs, producer, error, "", stalls.writer));
         }
     }
 
@@ -335,6 +344,7 @@ public final class WitnessLedger implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         transactions.allOpen().forEach(this::writeTransaction);
+        stalls.finish();
 
         // Wait for pending lookups first, so that the remaining lines can include topic IDs.
         lookup.close();

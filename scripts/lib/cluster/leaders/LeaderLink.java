@@ -79,6 +79,9 @@ final class LeaderLink {
 
     int requests;
 
+    /** The System.nanoTime() of the last request. Unlike askedAt, its age includes a suspension of this process. */
+    long askedNanos;
+
     private final Owner owner;
     private final KafkaClient client;
     /** The client tells connections apart by the node's id, but a node has up to three. */
@@ -115,6 +118,7 @@ final class LeaderLink {
         requests++;
         pending = true;
         askedAt = now;
+        askedNanos = System.nanoTime();
         long nowMs = System.currentTimeMillis();
         // The client would swallow what the owner throws, so the answer is only kept here.
         RequestCompletionHandler keep = response -> answer = response;

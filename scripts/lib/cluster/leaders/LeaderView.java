@@ -88,6 +88,10 @@ final class LeaderView {
         changes.leader(partition, seen);
     }
 
+    boolean isCurrent(TopicPartition partition, Leader seen) {
+        return seen.equals(known.get(partition));
+    }
+
     private boolean isNew(TopicPartition partition, Leader seen, Leader seenBefore) {
         Leader current = known.get(partition);
         if (current == null) return true;

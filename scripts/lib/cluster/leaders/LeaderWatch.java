@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -65,6 +67,12 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private final Set<Integer> takenPorts = new HashSet<>();
 
     private final Set<String> missingTopics = new HashSet<>();
+
+    /** When each voter was last asked and wasn't the active controller, by System.nanoTime(). */
+    private final Map<Integer, Long> followerSeenNanos = new HashMap<>();
+
+    /** When the known state of each partition was last confirmed, by System.nanoTime(). */
+    private final Map<TopicPartition, Long> stateSeenNanos = new HashMap<>();
 
     /** Whether controllers are asked for the quorum's leader, not brokers. */
     private boolean direct = true;
@@ -230,7 +238,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
             }
             if (clusterId == null || metadata.clusterId() == null || clusterId.equals(metadata.clusterId())) {
                 takenPorts.remove(id);
-                see(id, metadata);
+                see(link, metadata);
             } else if (takenPorts.add(id)) {
                 reporter.say("Another cluster responds on the port of node %d, so that node is ignored.", id);
             }
@@ -271,6 +279,10 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
             view.seeController(leading.get().leaderId(), leading.get().leaderEpoch(), link.asked());
             return;
         }
+        if (!byBroker) {
+            followerSeenNanos.put(link.node.id(), link.askedNanos);
+        }
+
         boolean resigned = byBroker ? nobodyNames(view.controller()) : link.node.id() == view.controller();
         if (resigned) view.seeNoController();
     }
@@ -286,7 +298,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                 .noneMatch(link -> link.named == controller && !link.isSilent(now));
     }
 
-    private void see(int broker, MetadataResponse metadata) {
+    private void see(LeaderLink link, MetadataResponse metadata) {
         partitionsPerResponse = 0;
         for (MetadataResponse.TopicMetadata topic : metadata.topicMetadata()) {
             partitionsPerResponse += topic.partitionMetadata().size();
@@ -299,8 +311,11 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                 int epoch = partition.leaderEpoch.orElse(-1);
                 List<Integer> isr = sorted(partition.inSyncReplicaIds);
                 List<Integer> replicas = sorted(partition.replicaIds);
-                view.seePartition(
-                        broker, partition.topicPartition, new LeaderView.Leader(leader, epoch, isr, replicas));
+                var seen = new LeaderView.Leader(leader, epoch, isr, replicas);
+                view.seePartition(link.node.id(), partition.topicPartition, seen);
+                if (view.isCurrent(partition.topicPartition, seen)) {
+                    stateSeenNanos.merge(partition.topicPartition, link.askedNanos, Math::max);
+                }
             }
         }
     }
@@ -311,24 +326,31 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void controller(int node, int epoch, Instant at) {
-        reporter.emit(new ControllerEvent(node, (long) epoch, at, clusterId));
+        reporter.emit(new ControllerEvent(node, (long) epoch, at, clusterId, msSince(followerSeenNanos.remove(node))));
         String none = "no active controller" + (epoch < 0 ? "" : " after epoch " + epoch);
         print(node < 0 ? none : "controller " + node + " epoch " + epoch);
     }
 
     @Override
     public void leader(TopicPartition partition, LeaderView.Leader leader) {
+        Long unseenMs = msSince(stateSeenNanos.get(partition));
         reporter.emit(new LeaderEvent(
                 partition.topic(),
                 partition.partition(),
                 leader.node(),
                 leader.epoch(),
                 leader.isr(),
-                leader.replicas()));
+                leader.replicas(),
+                unseenMs == null ? true : null,
+                unseenMs));
         String node = leader.node() < 0 ? "none" : "" + leader.node();
         String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
         String leaderEpoch = leader.epoch() < 0 ? "unknown" : String.valueOf(leader.epoch());
         print(Cli.printable(partition) + " leader " + node + " epoch " + leaderEpoch + " ISR " + isr);
+    }
+
+    private static Long msSince(Long nanos) {
+        return nanos == null ? null : Math.ceilDiv(System.nanoTime() - nanos, MS);
     }
 
     private void print(String change) {

@@ -86,6 +86,7 @@ public class ClusterWatch {
         Watcher.Listener events = new IsrEvents(connection::emit) {
             @Override
             public void onSnapshot(Snapshot now) {
+                super.onSnapshot(now);
                 seen(now);
             }
 

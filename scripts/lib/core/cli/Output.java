@@ -159,7 +159,7 @@ public class Output {
             out.println(masked);
         }
         if (events != null) {
-            eventFile.appendLine(events, masked);
+            eventFile.append(events, masked);
         }
     }
 

@@ -7,6 +7,7 @@ package scripts.lib.core.events;
  * @param seq the record's sequence number within its producer
  * @param outcome always {@code acknowledged} from resilient-producer, and null from the witness proxy
  * @param records the number of records in the batch, or null for a single record
+ * @param writer the writer whose {@code coverage} events include this acknowledgement
  */
 public record AckEvent(
         long seq,
@@ -17,4 +18,5 @@ public record AckEvent(
         long offset,
         Integer records,
         long latencyUs,
-        String producer) {}
+        String producer,
+        String writer) {}

@@ -14,6 +14,7 @@ import java.util.Map;
  * @param answering the voters that responded, if there is no active controller
  * @param silent the voters that didn't respond, if there is no active controller
  * @param clusterId the ID of the cluster, which only watch-leaders fills in
+ * @param unseenMs how long ago the node was last known not to be the active controller, or null
  */
 public record ControllerEvent(
         int controller,
@@ -23,8 +24,9 @@ public record ControllerEvent(
         List<Map<String, Object>> observers,
         List<Integer> answering,
         List<Integer> silent,
-        String clusterId) {
-    public ControllerEvent(int controller, Long epoch, Instant at, String clusterId) {
-        this(controller, epoch, at, null, null, null, null, clusterId);
+        String clusterId,
+        Long unseenMs) {
+    public ControllerEvent(int controller, Long epoch, Instant at, String clusterId, Long unseenMs) {
+        this(controller, epoch, at, null, null, null, null, clusterId, unseenMs);
     }
 }

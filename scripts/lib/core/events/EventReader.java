@@ -32,6 +32,7 @@ public final class EventReader {
     private long position;
     private long lines;
     private long lastEventLine;
+    private boolean hasUnfinishedLine;
 
     public EventReader(Consumer<Event> events, Consumer<Damage> damaged) {
         this.events = events;
@@ -46,7 +47,15 @@ public final class EventReader {
     /** Reads to the end, where a last line may be cut off, but not the only one. */
     public void readAll(InputStream in) throws IOException {
         readAvailable(in);
-        line(0, kept, lines == 0 ? damaged : damage -> {}); // with nothing before it, it is no stream
+        line(
+                0,
+                kept,
+                lines == 0 ? damaged : damage -> hasUnfinishedLine = true); // with nothing before it, it is no stream
+    }
+
+    /** Returns true if {@link #readAll} has left out a last line that was cut off. */
+    public boolean hasUnfinishedLine() {
+        return hasUnfinishedLine;
     }
 
     /** Reads what is there now, and keeps the beginning of a line until its end can be read. */

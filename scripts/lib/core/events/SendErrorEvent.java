@@ -17,4 +17,5 @@ public record SendErrorEvent(
         long latencyUs,
         String producer,
         String error,
-        String message) {}
+        String message,
+        String writer) {}

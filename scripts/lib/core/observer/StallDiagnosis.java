@@ -28,9 +28,6 @@ import scripts.lib.core.util.Phrases;
 
 /** Asks the cluster why a producer gets no acknowledgements. The Kafka client would only report a timeout. */
 public final class StallDiagnosis {
-    /** A shorter wait is normal latency, not a stall. */
-    public static final long MIN_STALL_MS = 200;
-
     /** A notice about the stall is waiting, so the search gets less time than other steps. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(6);
 

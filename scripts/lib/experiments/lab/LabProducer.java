@@ -8,6 +8,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
@@ -21,7 +22,6 @@ import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
 import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
@@ -126,7 +126,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         } else {
             journal.say("program.stopped", sent.acknowledged(), sent.errors());
         }
-        Gaps.Gap gap = sent.longestGap();
+        Stall gap = sent.longestGap();
         journal.detail(journal.text("stop.gap", LabJournal.seconds(gap.length()), gap.from()));
         journal.end(journal.text("stop.means"));
         onStop.accept(sent);

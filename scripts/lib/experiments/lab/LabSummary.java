@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.analysis.report.Incident;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.experiments.engine.LabJournal;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
 /**
@@ -45,7 +45,7 @@ final class LabSummary {
     static String describeLongestStall(Messages messages, SendSummary summary) {
         Duration topicStall = summary.longestGap().length();
         Duration partitionStall = summary.partitionGaps().stream()
-                .map(Gaps.Gap::length)
+                .map(Stall::length)
                 .max(Comparator.naturalOrder())
                 .orElse(topicStall);
 

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.matrix;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import scripts.lib.core.writes.StallMeter;
 
 /**
  * Measures a program's longest write stall and counts its out-of-order records. It combines the contents of the topic
@@ -89,15 +92,17 @@ final class ProgramHistory {
     }
 
     private static long longestGapMs(List<Long> timesMs, Timeline timeline) {
-        long longestMs = 0;
-        long previousMs = timeline.faultMs;
-        for (long timeMs : timesMs) {
-            if (timeMs > previousMs && timeMs <= timeline.stopMs) {
-                longestMs = Math.max(longestMs, timeMs - previousMs);
-                previousMs = timeMs;
-            }
-        }
-        return Math.max(longestMs, timeline.stopMs - previousMs);
+        // The program reports no sends, so one of its records is taken to be waiting all the time.
+        long faultNanos = MILLISECONDS.toNanos(timeline.faultMs);
+        StallMeter meter = StallMeter.recorded(faultNanos, () -> Long.MIN_VALUE);
+        meter.acknowledged(0, faultNanos, faultNanos);
+        timesMs.stream()
+                .filter(timeMs -> timeMs > timeline.faultMs && timeMs <= timeline.stopMs)
+                .forEach(timeMs -> meter.acknowledged(0, faultNanos, MILLISECONDS.toNanos(timeMs)));
+
+        meter.sent(0, faultNanos);
+        meter.finish(MILLISECONDS.toNanos(timeline.stopMs));
+        return meter.longest().get(0).length().toMillis();
     }
 
     /**

@@ -27,9 +27,9 @@ import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.Contact;
 import scripts.lib.core.util.Await;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendEvents;
 import scripts.lib.steps.resilientproducer.SendSettings;
 import scripts.lib.steps.resilientproducer.SendSummary;
@@ -173,7 +173,7 @@ public final class BuiltInProducer implements ProducingClient {
     public Duration longestGap() {
         return Optional.ofNullable(producer)
                 .flatMap(Sender::longestGap)
-                .map(Gaps.Gap::length)
+                .map(Stall::length)
                 .orElse(Duration.ZERO);
     }
 

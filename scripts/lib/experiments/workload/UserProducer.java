@@ -3,11 +3,13 @@ package scripts.lib.experiments.workload;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,11 +21,9 @@ import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.events.StallEvent;
-import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
 /**
@@ -73,19 +73,9 @@ public final class UserProducer implements ProducingClient {
         program.awaitWhileRunning(PARTITION_DISCOVERY_TIMEOUT, () -> partitions() == partitionCount);
     }
 
-    /** Forwards the event, and emits the same "stall" events as resilient-producer. */
     private void onWitnessEvent(Map<String, Object> event) {
         cluster.session.listener().accept(event);
-
-        List<Gaps.Gap> longGaps = writes.accept(event).stream()
-                .filter(gap -> gap.length().toMillis() >= StallDiagnosis.MIN_STALL_MS)
-                .toList();
-
-        // If no record has waited that long, the topic's gap is only a pause of the program.
-        if (longGaps.stream().anyMatch(gap -> gap.partition() != WitnessedWrites.WHOLE_TOPIC)) {
-            longGaps.forEach(gap -> cluster.emit(new StallEvent(
-                    topic, gap.partition(), gap.from(), gap.length().toMillis(), true)));
-        }
+        writes.accept(event);
     }
 
     private int fetchPartitionCount() throws Exception {
@@ -126,7 +116,14 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Duration longestGap() {
-        return writes.longestGaps().get(WitnessedWrites.WHOLE_TOPIC).length();
+        return longestWaits().get(Stall.ALL_PARTITIONS).length();
+    }
+
+    /** A program that writes with acks=0 has never waited. */
+    private Map<Integer, Stall> longestWaits() {
+        Map<Integer, Stall> waits = new TreeMap<>(program.longestWaits(topic));
+        waits.putIfAbsent(Stall.ALL_PARTITIONS, new Stall(Stall.ALL_PARTITIONS, Instant.now(), Duration.ZERO, true));
+        return waits;
     }
 
     @Override
@@ -146,7 +143,7 @@ public final class UserProducer implements ProducingClient {
         program.stop();
 
         long acknowledged = acknowledged();
-        return new SendSummary(acknowledged, acknowledged, 0, 0, writes.errors(), 0, writes.longestGaps());
+        return new SendSummary(acknowledged, acknowledged, 0, 0, writes.errors(), 0, longestWaits());
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -59,6 +60,11 @@ final class WitnessedProgram {
 
     Set<String> shareGroups() {
         return witness.ledger.shareGroups();
+    }
+
+    /** Returns the longest wait of each of the topic's partitions, and of all together. */
+    Map<Integer, Stall> longestWaits(String topic) {
+        return witness == null ? Map.of() : witness.ledger.stalls.longest(topic);
     }
 
     ActiveWireFault injectFault(WireFault fault) {

@@ -1,9 +1,11 @@
 package scripts.lib.faults.timeline;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +39,21 @@ public final class FaultTimeline {
 
     private final Set<InjectedFault> nodeFaults = new LinkedHashSet<>();
     private final Set<NodeTime> powerCuts = new LinkedHashSet<>();
-    private final Set<NodeTime> restorations = new LinkedHashSet<>();
+    private final Map<Integer, NavigableSet<Long>> restorationsByNode = new HashMap<>();
     private final NavigableSet<Long> stepStarts = new TreeSet<>();
     private final LinkChanges links = new LinkChanges();
 
     /** The faults that are known to have hit a running node. */
     private final Set<InjectedFault> confirmed = new HashSet<>();
 
+    /** The faults whose command has run without any evidence of its effect. */
+    private final Set<NodeTime> unconfirmed = new HashSet<>();
+
+    private final Map<NodeTime, Boolean> wasController = new LinkedHashMap<>();
     public final SignsOfLife signsOfLife = new SignsOfLife();
+
+    /** The faults that count, by node and time. They are derived on demand, and are null after a new event. */
+    private Map<Integer, NavigableMap<Long, InjectedFault>> counted;
 
     /** Maps each node to its state changes by time. An empty value means that the node was restored. */
     private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
@@ -55,15 +64,13 @@ public final class FaultTimeline {
      * @throws IllegalArgumentException if the event lacks a field that its type requires
      */
     public void accept(Event event) {
+        counted = null;
         switch (event.type()) {
             case "fault" -> {
                 InjectedFault fault = onNode(event, event.text("mode", ""));
                 nodeFaults.add(fault);
                 changeState(fault);
-                if (Boolean.TRUE.equals(event.value("confirmed"))
-                        || LOCAL_RUNTIMES.contains(event.text("runtime", ""))) {
-                    confirmed.add(fault);
-                }
+                addEvidence(fault, event);
             }
             case "power-cut" -> {
                 powerCuts.add(new NodeTime(event.id("node"), event.at()));
@@ -72,7 +79,9 @@ public final class FaultTimeline {
             // The node has its data back, but it is still down.
             case "power-cut-undone" -> changeState(onNode(event, ProcessFault.KILL.name));
             case "restored" -> {
-                restorations.add(new NodeTime(event.id("node"), event.at()));
+                restorationsByNode
+                        .computeIfAbsent(event.id("node"), _ -> new TreeSet<>())
+                        .add(event.at());
                 statesOf(event.id("node")).put(event.at(), Optional.empty());
             }
             case "link" -> links.add(event);
@@ -83,6 +92,35 @@ public final class FaultTimeline {
             }
             default -> signsOfLife.accept(event);
         }
+    }
+
+    private void addEvidence(InjectedFault fault, Event event) {
+        NodeTime time = new NodeTime(fault.node(), fault.at());
+        String runtime = event.text("runtime", "");
+        if (event.value("confirmed") instanceof Boolean flag ? flag : LOCAL_RUNTIMES.contains(runtime)) {
+            confirmed.add(fault);
+        } else if (event.denies("confirmed") || !runtime.isEmpty()) {
+            unconfirmed.add(time);
+        }
+
+        if (event.value("wasController") instanceof Boolean flag) {
+            wasController.put(time, flag);
+        }
+    }
+
+    /** Returns true if the fault is known to have hit a running node. */
+    public boolean isConfirmed(InjectedFault fault) {
+        return confirmed.contains(fault);
+    }
+
+    /** Returns true if the command that injected the fault had no evidence of its effect. */
+    public boolean isUnconfirmed(InjectedFault fault) {
+        return unconfirmed.contains(new NodeTime(fault.node(), fault.at()));
+    }
+
+    /** Returns whether the node was the active controller, if the command that injected the fault knew that. */
+    public Optional<Boolean> wasController(InjectedFault fault) {
+        return Optional.ofNullable(wasController.get(new NodeTime(fault.node(), fault.at())));
     }
 
     private static InjectedFault onNode(Event event, String mode) {
@@ -99,18 +137,10 @@ public final class FaultTimeline {
 
     /** Keeps only each node's latest state, for a caller that asks only which faults are still active. */
     public void forgetPast() {
-        Stream.of(nodeFaults, confirmed, powerCuts, restorations).forEach(Set::clear);
+        Stream.of(nodeFaults, confirmed, unconfirmed, powerCuts).forEach(Set::clear);
+        Stream.of(restorationsByNode, wasController).forEach(Map::clear);
+        counted = null;
         statesByNode.values().forEach(states -> states.headMap(states.lastKey()).clear());
-    }
-
-    /** Estimates the number of faults without deriving them. */
-    public int countFaults() {
-        return nodeFaults.size() + links.countActions();
-    }
-
-    /** Returns the number of distinct faults, power cuts and restorations of nodes. */
-    public int countNodeEvents() {
-        return nodeFaults.size() + powerCuts.size() + restorations.size();
     }
 
     /**
@@ -118,17 +148,32 @@ public final class FaultTimeline {
      * as that power cut.
      */
     public List<InjectedFault> nodeFaults() {
-        List<InjectedFault> faults = new ArrayList<>(nodeFaults);
-        repeats().values().forEach(faults::removeAll);
-        faults.sort(Comparator.comparingLong(InjectedFault::at));
+        return counted().values().stream()
+                .flatMap(faults -> faults.values().stream())
+                .sorted(Comparator.comparingLong(InjectedFault::at))
+                .toList();
+    }
 
-        for (NodeTime cut : powerCuts) {
-            latest(faults, cut)
-                    .ifPresent(kill -> faults.set(
-                            faults.indexOf(kill),
-                            new InjectedFault(kill.node(), PowerFault.POWER_OFF.name, kill.at(), null)));
+    private Map<Integer, NavigableMap<Long, InjectedFault>> counted() {
+        if (counted == null) {
+            Set<InjectedFault> faults = new LinkedHashSet<>(nodeFaults);
+            repeats().values().forEach(repeated -> repeated.forEach(faults::remove));
+
+            counted = new LinkedHashMap<>();
+            faults.forEach(fault ->
+                    counted.computeIfAbsent(fault.node(), _ -> new TreeMap<>()).put(fault.at(), fault));
+            for (NodeTime cut : powerCuts) {
+                latestFault(cut)
+                        .map(kill -> new InjectedFault(kill.node(), PowerFault.POWER_OFF.name, kill.at(), null))
+                        .ifPresent(fault -> counted.get(fault.node()).put(fault.at(), fault));
+            }
         }
-        return faults;
+
+        return counted;
+    }
+
+    private NavigableMap<Long, InjectedFault> countedOn(int node) {
+        return counted().getOrDefault(node, Collections.emptyNavigableMap());
     }
 
     /** Returns the faults that hit a dead node, by the fault that had killed that node. */
@@ -171,17 +216,22 @@ public final class FaultTimeline {
     /** Groups the faults that one step of the lab, or one power cut, injected into several nodes. */
     public List<List<InjectedFault>> faultsByStep(Set<Integer> knownNodes) {
         List<List<InjectedFault>> groups = new ArrayList<>();
+        Map<String, List<InjectedFault>> latestByMode = new HashMap<>();
         for (InjectedFault fault : faults(knownNodes)) {
-            groups.stream()
-                    .filter(group -> isSameStep(group.get(0), fault))
-                    .findFirst()
-                    .ifPresentOrElse(group -> group.add(fault), () -> groups.add(new ArrayList<>(List.of(fault))));
+            List<InjectedFault> group = latestByMode.get(fault.mode());
+            if (group == null || !isSameStep(group.getFirst(), fault)) {
+                group = new ArrayList<>();
+                groups.add(group);
+                latestByMode.put(fault.mode(), group);
+            }
+            group.add(fault);
         }
+
         return groups;
     }
 
     private boolean isSameStep(InjectedFault first, InjectedFault next) {
-        if (first.links() != null || !next.mode().equals(first.mode())) {
+        if (first.links() != null) {
             return false;
         }
 
@@ -194,7 +244,8 @@ public final class FaultTimeline {
     }
 
     public List<NodeTime> restorations() {
-        return restorations.stream()
+        return restorationsByNode.entrySet().stream()
+                .flatMap(node -> node.getValue().stream().map(at -> new NodeTime(node.getKey(), at)))
                 .sorted(Comparator.comparingLong(NodeTime::at))
                 .toList();
     }
@@ -208,42 +259,38 @@ public final class FaultTimeline {
                 .toList();
     }
 
-    /** Returns the faults on nodes that were active at any time in this interval. */
+    /** Returns the fault that each node had at the start of this interval, and its next one in the interval. */
     public List<InjectedFault> activeBetween(long from, long to) {
-        Stream<InjectedFault> later = nodeFaults().stream().filter(fault -> fault.at() > from && fault.at() < to);
+        Stream<InjectedFault> later = counted().values().stream()
+                .flatMap(faults -> Stream.ofNullable(faults.higherEntry(from)))
+                .map(Map.Entry::getValue)
+                .filter(fault -> fault.at() < to);
         return Stream.concat(activeAt(from).stream(), later).toList();
     }
 
     /** Returns the node's latest fault up to the given time, whether or not it was still active. */
     public Optional<InjectedFault> latestFault(NodeTime time) {
-        return latest(nodeFaults(), time);
+        return Optional.ofNullable(countedOn(time.node()).floorEntry(time.at())).map(Map.Entry::getValue);
     }
 
-    private static Optional<InjectedFault> latest(List<InjectedFault> faults, NodeTime time) {
-        return faults.stream()
-                .filter(fault -> fault.node() == time.node() && fault.at() <= time.at())
-                .max(Comparator.comparingLong(InjectedFault::at));
-    }
-
-    /** Returns the time of the next fault on the same node among the given faults, or {@link #NEVER}. */
-    public static long nextFaultAt(InjectedFault fault, List<InjectedFault> faults) {
-        return faults.stream()
-                .filter(next -> next.node() == fault.node() && next.at() > fault.at())
-                .mapToLong(InjectedFault::at)
-                .min()
-                .orElse(NEVER);
-    }
-
-    /** Returns when the fault was reverted. Restorations of a node count only before {@code limit}. */
-    public Optional<Long> revertedAt(InjectedFault fault, long limit) {
+    /** Returns when the fault was reverted. A node that was found running again had been restarted by other means. */
+    public Optional<Long> revertedAt(InjectedFault fault) {
         if (fault.links() != null) {
             return Optional.of(fault.links().endMicros()).filter(end -> end != NEVER);
         }
 
-        return restorations.stream()
-                .filter(restoration -> restoration.node() == fault.node())
-                .map(NodeTime::at)
-                .filter(time -> time > fault.at() && time < limit)
-                .min(Comparator.naturalOrder());
+        NavigableSet<Long> times = restorationsByNode.getOrDefault(fault.node(), Collections.emptyNavigableSet());
+        return Optional.ofNullable(times.higher(fault.at())).filter(time -> time < foundRunningAt(fault));
+    }
+
+    /** Returns when the next fault hit the process that this fault had ended, or {@link #NEVER}. */
+    public long foundRunningAt(InjectedFault fault) {
+        return fault.endsProcess() ? nextFaultAt(fault) : NEVER;
+    }
+
+    /** Returns the time of the next fault on the same node, or {@link #NEVER}. */
+    public long nextFaultAt(InjectedFault fault) {
+        Long next = countedOn(fault.node()).higherKey(fault.at());
+        return next == null ? NEVER : next;
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -34,23 +35,10 @@ final class LinkChanges {
     /** Includes events that only repeat the current state of a link. */
     private final Set<Change> reported = new HashSet<>();
 
-    private long lastEventMicros;
-    private int actionCount;
-
     void add(Event event) {
         State state = new State(LinkState.of(event), event.whole("delayMs", 0));
         Link link = new Link(event.id("from"), event.id("to"));
         reported.add(new Change(event.at(), link, state));
-
-        if (Math.abs(event.at() - lastEventMicros) > ACTION_WINDOW_MICROS) {
-            actionCount++;
-        }
-        lastEventMicros = event.at();
-    }
-
-    /** Estimates the number of actions from the gaps between events, without deriving the faults. */
-    int countActions() {
-        return actionCount;
     }
 
     /**
@@ -63,6 +51,10 @@ final class LinkChanges {
         Set<Integer> nodes = new HashSet<>(otherNodes);
         reported.forEach(change -> Collections.addAll(nodes, change.link.from(), change.link.to()));
         List<Change> changes = actualChanges();
+        Map<Link, NavigableSet<Long>> timesByLink = new HashMap<>();
+        changes.forEach(change ->
+                timesByLink.computeIfAbsent(change.link, _ -> new TreeSet<>()).add(change.atMicros));
+
         Set<Link> cutLinks = new HashSet<>();
 
         for (List<Change> action : groupByAction(changes)) {
@@ -79,7 +71,7 @@ final class LinkChanges {
             newlyIsolated.removeAll(alreadyIsolated);
 
             if (!first.state.equals(State.UP)) {
-                long endMicros = findEndMicros(first, links, changes);
+                long endMicros = findEndMicros(action, timesByLink);
                 faults.add(new LinkFault(links, newlyIsolated, first.state.delayMs, first.atMicros, endMicros));
             }
         }
@@ -129,16 +121,12 @@ final class LinkChanges {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the time when every link had left the state of {@code first}, or {@link LinkFault#NOT_HEALED}. */
-    private static long findEndMicros(Change first, Set<Link> links, List<Change> changes) {
-        Map<Link, Long> nextChangeMicros = new HashMap<>();
-        changes.stream()
-                .filter(change -> change.atMicros > first.atMicros && !change.state.equals(first.state))
-                .filter(change -> links.contains(change.link))
-                .forEach(change -> nextChangeMicros.putIfAbsent(change.link, change.atMicros));
-
-        return nextChangeMicros.size() < links.size()
-                ? LinkFault.NOT_HEALED
-                : Collections.max(nextChangeMicros.values());
+    /** Returns the time when every link of the action had changed again, or {@link LinkFault#NOT_HEALED}. */
+    private static long findEndMicros(List<Change> action, Map<Link, NavigableSet<Long>> timesByLink) {
+        return action.stream()
+                .map(change -> timesByLink.get(change.link).higher(change.atMicros))
+                .mapToLong(next -> next == null ? LinkFault.NOT_HEALED : next)
+                .max()
+                .orElseThrow();
     }
 }

@@ -14,9 +14,8 @@ public abstract class LoadEvents extends LoadWarnings {
     final boolean hasWarmup;
 
     /** Tells concurrent load tests apart. */
-    String runId;
+    private String runId;
 
-    boolean recordsStalls;
     private String clusterId;
 
     protected LoadEvents(Clients clients, Path commandConfig, LoadSettings.Pace pace, Consumer<String> messages) {
@@ -58,8 +57,8 @@ public abstract class LoadEvents extends LoadWarnings {
         if (hasWarmup) {
             fields.put("steady", interval.isSteady());
         }
-        fields.putAll(
-                Output.ordered("run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", recordsStalls));
+        fields.putAll(Output.ordered(
+                "run", runId, "ms", interval.summary().seconds() * 1e3, "recordsStalls", wantsCoverage()));
         fields.put("clusterId", clusterId);
         emit("perf-window", fields);
     }

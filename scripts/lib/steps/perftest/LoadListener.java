@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.core.os.EarlierResult;
+import scripts.lib.core.writes.Coverage;
 
 /** Receives the progress of a load test. */
 public interface LoadListener {
@@ -19,8 +20,13 @@ public interface LoadListener {
 
     default void onCluster(String id) {}
 
-    /** Receives a stall after it has ended, or at the end of the run. The partition -1 stands for the whole topic. */
-    default void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {}
+    /** Measuring the stalls costs a little speed, so a listener has to ask for it. */
+    default boolean wantsCoverage() {
+        return false;
+    }
+
+    /** Receives the stalls and the acknowledgements of each producer and topic, about once a second. */
+    default void onCoverage(Coverage.Writer writer, Coverage coverage) {}
 
     default void onProgress(Progress progress) {}
 

@@ -8,7 +8,6 @@ import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.observer.StallDiagnosis;
 import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.util.Phrases;
+import scripts.lib.core.writes.Coverage;
 
 /** Prints the lines of Apache's tool to stdout, and the progress and the explanations to stderr. */
 final class LoadReport extends LoadEvents implements AutoCloseable {
@@ -32,6 +32,7 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
     private final Terminal terminal;
     private final OptionalInt columns;
     private final List<String> topics;
+    private final boolean wantsCoverage;
     private boolean isWarmingUp = hasWarmup;
 
     LoadReport(
@@ -45,7 +46,8 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
         topics = settings.workload().topics();
 
         // Without acknowledgements, a client can't tell that a broker has stopped.
-        recordsStalls = !clients.properties().getProperty("acks", "").strip().equals("0");
+        boolean hasAcks = !clients.properties().getProperty("acks", "").strip().equals("0");
+        wantsCoverage = hasAcks && (output.json || output.events != null);
         output.out = terminal.above(output.out);
         output.err = terminal.above(output.err);
     }
@@ -70,11 +72,13 @@ final class LoadReport extends LoadEvents implements AutoCloseable {
     }
 
     @Override
-    public void onStall(String topic, int partition, Instant from, Duration length, boolean hasEnded) {
-        var fields = Output.ordered("topic", topic, "partition", partition, "from", from.toString());
-        fields.putAll(
-                Output.ordered("ms", length.toMillis(), "ended", hasEnded, "run", topics.size() == 1 ? runId : null));
-        emit("stall", fields);
+    public boolean wantsCoverage() {
+        return wantsCoverage;
+    }
+
+    @Override
+    public void onCoverage(Coverage.Writer writer, Coverage coverage) {
+        coverage.emit(writer, output::emit);
     }
 
     @Override

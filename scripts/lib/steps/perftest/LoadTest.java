@@ -40,6 +40,9 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.LeaderConnections;
 import scripts.lib.core.observer.StallDiagnosis;
 import scripts.lib.core.util.ExitCodes.Exit;
+import scripts.lib.core.writes.Coverage;
+import scripts.lib.core.writes.Stall;
+import scripts.lib.core.writes.StallMeter;
 
 /** Performs one run. Each client has a thread, and the calling thread adds up their measurements. */
 public final class LoadTest {
@@ -79,7 +82,6 @@ public final class LoadTest {
     private final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<String, Long> errors = new ConcurrentSkipListMap<>();
     private Optional<RangeLedger> ledger = Optional.empty();
-    private Stalls[] stalls;
     private Duration maxDeliveryTime;
     private Saturation saturation;
 
@@ -142,12 +144,25 @@ public final class LoadTest {
         private final RangeLedger.Part ledgerPart =
                 ledger.map(RangeLedger::part).orElse(null);
         private final BitSet acknowledged = new BitSet();
+
+        private final List<Coverage.Writer> writers = new ArrayList<>();
+
+        /** Each topic has a meter, unless the listener wants no coverage. */
+        private StallMeter[] meters = {};
+
         private long next;
 
         Sender(Producer<byte[], byte[]> producer, int firstIndex) {
             this.producer = producer;
             next = firstIndex;
             random = new SplittableRandom(contents.seed() + firstIndex);
+        }
+
+        void describeTopics(String name) {
+            for (String topic : topics) {
+                int partitions = producer.partitionsFor(topic).size();
+                writers.add(new Coverage.Writer(name, topic, partitions, Long.toHexString(runId)));
+            }
         }
 
         @Override
@@ -197,12 +212,14 @@ public final class LoadTest {
             private final int bytes;
             private final long dueNanos;
             private final long sentNanos;
+            private final StallMeter.Cohort cohort;
 
             TimedSend(long index, int bytes, long dueNanos, long sentNanos) {
                 this.bytes = bytes;
                 this.index = index;
                 this.dueNanos = dueNanos;
                 this.sentNanos = sentNanos;
+                cohort = meters.length == 0 ? null : stallMeter().sent(Stall.UNKNOWN_PARTITION, sentNanos);
                 Tally tally = tallies.of(index);
                 if (sentNanos < tally.firstSendNanos) {
                     tally.firstSendNanos = sentNanos;
@@ -212,21 +229,33 @@ public final class LoadTest {
             @Override
             public void onCompletion(RecordMetadata metadata, Exception error) {
                 long nowNanos = System.nanoTime();
-                Stalls ofTopic = stalls[stalls.length == 1 ? 0 : (int) (index % stalls.length)];
-                int partition = metadata == null ? -1 : metadata.partition();
+                if (cohort != null) {
+                    measureStall(metadata == null ? -1 : metadata.partition(), error == null, nowNanos);
+                }
                 if (error != null) {
-                    ofTopic.unanswered(partition, sentNanos);
                     recordFailure(this, tallies.of(index), error, nowNanos);
                     return;
                 }
 
-                ofTopic.acknowledged(partition, sentNanos, nowNanos);
                 tallies.of(index).acknowledged(nowNanos, sentNanos, dueNanos, bytes);
                 if (isReadBack) {
                     acknowledged.set((int) index);
                 }
                 if (ledgerPart != null && metadata != null && metadata.hasOffset()) {
                     ledgerPart.acknowledged(metadata.partition(), metadata.offset());
+                }
+            }
+
+            private StallMeter stallMeter() {
+                return meters[meters.length == 1 ? 0 : (int) (index % meters.length)];
+            }
+
+            private void measureStall(int partition, boolean isAcknowledged, long nowNanos) {
+                cohort.leave();
+                if (isAcknowledged && partition >= 0) {
+                    stallMeter().acknowledged(partition, sentNanos, nowNanos);
+                } else {
+                    stallMeter().failed(partition, sentNanos, nowNanos);
                 }
             }
         }
@@ -412,6 +441,14 @@ public final class LoadTest {
             schedule = new Schedule(
                     startNanos, pace.recordsPerSecond(), count, pace.duration().toNanos());
             meter.begin(startNanos);
+            if (listener.wantsCoverage()) {
+                for (Sender sender : senders) {
+                    sender.meters = sender.writers.stream()
+                            .map(writer -> StallMeter.live())
+                            .toArray(StallMeter[]::new);
+                }
+            }
+
             listener.onStart(Long.toHexString(runId));
             if (recording.hdrLog().isPresent()) {
                 log.open(recording.hdrLog().get(), startMs).ifPresent(listener::onFileKept);
@@ -443,15 +480,11 @@ public final class LoadTest {
             Producer<byte[], byte[]> producer = Clients.create(connector::producer, config);
             senders.add(new Sender(producer, i));
             connections.add(new LeaderConnections(producer, workload.topics()));
-            workload.topics().forEach(producer::partitionsFor);
+            senders.getLast().describeTopics(Long.toHexString(runId) + suffix);
             if (isTransactional) {
                 producer.initTransactions();
             }
         }
-        stalls = workload.topics().stream()
-                .map(name -> new Stalls(
-                        name, senders.get(0).producer.partitionsFor(name).size()))
-                .toArray(Stalls[]::new);
         if (workload.isReadBack()) {
             reader = Optional.of(new Reader());
             reader.orElseThrow().seekToEnd();
@@ -499,7 +532,7 @@ public final class LoadTest {
                 saturation.add(connector.sampleCpu());
             }
 
-            reportStalls();
+            reportCoverage(false);
             ledger.ifPresent(RangeLedger::collect);
             if (nowNanos - meter.intervalStartNanos >= recording.interval().toNanos()) {
                 listener.onInterval(meter.endInterval());
@@ -509,12 +542,14 @@ public final class LoadTest {
         }
     }
 
-    private void reportStalls() {
-        for (Stalls ofTopic : stalls) {
-            for (Stalls.Stall stall = ofTopic.found.poll(); stall != null; stall = ofTopic.found.poll()) {
-                Instant from = Instant.now().minusNanos(System.nanoTime() - stall.fromNanos());
-                Duration length = Duration.ofNanos(stall.toNanos() - stall.fromNanos());
-                listener.onStall(stall.topic(), stall.partition(), from, length, stall.hasEnded());
+    private void reportCoverage(boolean isLast) {
+        for (Sender sender : senders) {
+            for (int i = 0; i < sender.meters.length; i++) {
+                if (isLast) {
+                    listener.onCoverage(sender.writers.get(i), sender.meters[i].finish(endNanos));
+                } else if (sender.meters[i].isDue(System.nanoTime()) && sending.getCount() > 0) {
+                    listener.onCoverage(sender.writers.get(i), sender.meters[i].report(System.nanoTime()));
+                }
             }
         }
     }
@@ -555,8 +590,7 @@ public final class LoadTest {
     }
 
     private LoadResult finish(long startMs, LoadResult.GcPauses pauses) {
-        Stream.of(stalls).forEach(ofTopic -> ofTopic.finish(endNanos));
-        reportStalls();
+        reportCoverage(true);
 
         LoadSummary.Interval remainder = meter.endInterval();
         if (remainder.summary().latencies().hasValues()) {

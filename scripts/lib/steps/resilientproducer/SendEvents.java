@@ -2,15 +2,16 @@ package scripts.lib.steps.resilientproducer;
 
 import scripts.lib.core.cli.EventSink;
 import scripts.lib.core.cli.OutputQueue;
-import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.writes.Coverage;
 
 /** Turns a run into events. The sink should pass its writes to {@link #writeLater}, because they can block. */
 public class SendEvents implements SendListener {
-    private static final int MIN_STALL_RECORDS = 3;
-
     private final SendSettings settings;
     private final EventSink sink;
     private final OutputQueue queue = new OutputQueue();
+
+    /** Several runs may be given the same IDs, so the writer's name is always a new one. */
+    private final String writer = SendSettings.Identity.newProducerId();
 
     public SendEvents(SendSettings settings, EventSink sink) {
         this.settings = settings;
@@ -52,25 +53,27 @@ public class SendEvents implements SendListener {
                     r.latencyUs(),
                     r.producer(),
                     type,
-                    text);
+                    text,
+                    writer);
             sink.emit("send-error", event);
         } else if (r.outcome() == Outcome.ACKNOWLEDGED) {
             var ack = new AckEvent(
-                    r.seq(), r.attempt(), outcome, topic, r.partition(), r.offset(), r.latencyUs(), r.producer());
+                    r.seq(),
+                    r.attempt(),
+                    outcome,
+                    topic,
+                    r.partition(),
+                    r.offset(),
+                    r.latencyUs(),
+                    r.producer(),
+                    writer);
             sink.emit("ack", ack);
         }
     }
 
-    /** The whole topic's gap includes the time between two records, so it must exceed what the schedule explains. */
     @Override
-    public void onGap(Gaps.Gap gap, Stall.Phase phase) {
-        long ms = gap.length().toMillis();
-        boolean isScheduled = gap.partition() == Gaps.Gap.WHOLE_TOPIC
-                && ms < MIN_STALL_RECORDS * 1000 / settings.pace().recordsPerSecond();
-        if (ms >= StallDiagnosis.MIN_STALL_MS && !isScheduled) {
-            String from = gap.from().toString();
-            sink.emit("stall", new StallEvent(settings.topic(), gap.partition(), from, ms, phase == Stall.Phase.ENDED));
-        }
+    public void onCoverage(Coverage coverage, int partitions) {
+        coverage.emit(new Coverage.Writer(writer, settings.topic(), partitions, null), sink);
     }
 
     @Override
@@ -106,7 +109,8 @@ public class SendEvents implements SendListener {
             int partition,
             long offset,
             long latencyUs,
-            String producer) {}
+            String producer,
+            String writer) {}
 
     record SendErrorEvent(
             long seq,
@@ -118,7 +122,6 @@ public class SendEvents implements SendListener {
             long latencyUs,
             String producer,
             String error,
-            String message) {}
-
-    record StallEvent(String topic, int partition, String from, long ms, boolean ended) {}
+            String message,
+            String writer) {}
 }

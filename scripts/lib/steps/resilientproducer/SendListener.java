@@ -2,10 +2,10 @@ package scripts.lib.steps.resilientproducer;
 
 import java.util.Optional;
 import scripts.lib.core.os.EarlierResult;
+import scripts.lib.core.writes.Coverage;
 
 /**
- * Receives the progress of a run. Results and gaps arrive on the producers' network threads, so their methods must not
- * block.
+ * Receives the progress of a run. Results arrive on the producers' network threads, so their method must not block.
  */
 public interface SendListener {
     default void onLedgerKept(EarlierResult earlier) {}
@@ -15,10 +15,8 @@ public interface SendListener {
     /** If the naive loop gives up on an attempt, this receives its timeout first, and its true outcome later. */
     default void onResult(SendResult result) {}
 
-    default void onGap(Gaps.Gap gap, Stall.Phase phase) {}
-
-    /** An ongoing stall is reported again whenever a further partition joins it. */
-    default void onStall(Stall stall) {}
+    /** Receives the stalls and the acknowledgements about once a second, unless acks is 0. */
+    default void onCoverage(Coverage coverage, int partitions) {}
 
     default void onNewPartitions(int total) {}
 

@@ -1,18 +1,13 @@
 package scripts.lib.steps.resilientproducer;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static scripts.lib.core.util.ExitCodes.ALL_FAILED;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -22,20 +17,15 @@ import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.observer.StallDiagnosis;
 import scripts.lib.core.os.EarlierResult;
-import scripts.lib.core.util.Daemons;
 import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.core.util.Phrases;
+import scripts.lib.core.writes.Coverage;
+import scripts.lib.core.writes.Stall;
 
 /** Prints the records to stdout, and the notices and the summary to stderr. */
 final class SendReport extends SendEvents {
     /** Above this rate, one line per second replaces the lines for the records. */
     private static final int MAX_LINES_PER_SECOND = 1_000;
-
-    private static final int MAX_LISTED_PARTITIONS = 16;
-    private static final long NOTICE_DELAY_MS = 1_500;
-
-    /** By default, the metadata shows the effect of a dead broker only after nine seconds. */
-    private static final long SECOND_LOOK_DELAY_MS = 11_000;
 
     private final Output output;
     private final SendSettings settings;
@@ -45,16 +35,11 @@ final class SendReport extends SendEvents {
     /** Without its partition, a late record looks reordered. Programs rely on the piped lines, though. */
     private final boolean showsPartition;
 
+    private final StallNotices stallNotices;
     private Clients clients;
     private volatile Optional<String> clientFinding = Optional.empty();
-    private volatile Stall currentStall;
-    private volatile String reportedState;
-    private volatile CompletableFuture<String> secondLook = new CompletableFuture<>();
     private volatile boolean isPipeClosed;
     private boolean hasReportedSlowEvents;
-    private CompletableFuture<String> stallCause = CompletableFuture.completedFuture("");
-    private CompletableFuture<Void> noticeDelay = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> stallNotice = stallCause;
     private volatile SendResult lastError;
     private volatile boolean hasOverdueRecord;
     private Reading start;
@@ -77,6 +62,7 @@ final class SendReport extends SendEvents {
         topic = settings.topic();
         printsEachRecord = !output.json && settings.pace().recordsPerSecond() <= MAX_LINES_PER_SECOND;
         showsPartition = printsEachRecord && StandardStream.isTerminal(output.out);
+        stallNotices = new StallNotices(output, topic, settings.delivery().sendTimeout(), this::findCause);
         output.writer = this::writeLater;
     }
 
@@ -157,74 +143,15 @@ final class SendReport extends SendEvents {
     }
 
     @Override
-    public void onStall(Stall stall) {
-        if (stall.phase() == Stall.Phase.ENDED) {
-            reportEnd(stall);
-            currentStall = null;
-            return;
-        }
-
-        boolean isNew = currentStall == null;
-        currentStall = stall;
-        if (isNew) {
-            prepareNotice(stall.longestWait());
-        }
-    }
-
-    /**
-     * The search for the cause has its own thread, because it would delay the ledger for seconds. The partitions
-     * take turns, so the notice also waits a moment for others that are about to stall.
-     */
-    private void prepareNotice(Duration firstWait) {
-        Instant since = Instant.now().minus(firstWait);
-        Executor newThread = task -> Daemons.start("stall-cause", task);
-        stallCause = CompletableFuture.supplyAsync(() -> " " + findCause(), newThread)
-                .exceptionally(e -> "");
-        noticeDelay = new CompletableFuture<Void>().completeOnTimeout(null, NOTICE_DELAY_MS, MILLISECONDS);
-        stallNotice = stallCause.thenAcceptBoth(noticeDelay, (cause, elapsed) -> {
-            String names = namesOf(currentStall);
-            reportedState = names + "." + cause;
-            output.say(
-                    "Writes stalled: %s acknowledged no record for at least %s, starting at %s.%s",
-                    names, seconds(firstWait), Output.timestamp(since), cause);
-        });
-
-        Executor later = CompletableFuture.delayedExecutor(SECOND_LOOK_DELAY_MS, MILLISECONDS, newThread);
-        secondLook = CompletableFuture.supplyAsync(this::findCause, later);
-        secondLook.thenAcceptBoth(stallNotice, (cause, printed) -> reportChange(cause));
-    }
-
-    private void reportChange(String cause) {
-        Stall stall = currentStall;
-        if (stall != null && !reportedState.equals(namesOf(stall) + ". " + cause)) {
-            output.say("The stall continues in %s. %s", namesOf(stall), cause);
+    public void onCoverage(Coverage coverage, int partitions) {
+        super.onCoverage(coverage, partitions);
+        if (settings.delivery().mode() == SendSettings.Mode.RESILIENT) {
+            stallNotices.accept(coverage);
         }
     }
 
     private String findCause() {
         return StallDiagnosis.explain(clients, List.of(topic), clientFinding);
-    }
-
-    private String namesOf(Stall stall) {
-        String numbers = Phrases.firstOf(stall.partitions(), MAX_LISTED_PARTITIONS);
-        return (stall.partitions().size() == 1 ? "partition " : "partitions ") + numbers + " of " + topic;
-    }
-
-    private void reportEnd(Stall stall) {
-        flushStallNotice();
-        String wait = seconds(stall.longestWait());
-        String excluded = " The summary excludes the " + seconds(stall.beforeFirstAck())
-                + " before the producer's first acknowledgement.";
-        output.say("The stall has ended. The longest wait was " + wait + ". It affected " + namesOf(stall) + "."
-                + (stall.beforeFirstAck().isZero() ? "" : excluded));
-    }
-
-    /** If the cause hasn't been found yet, this prints the notice without it. */
-    private void flushStallNotice() {
-        secondLook.cancel(false);
-        stallCause.complete("");
-        noticeDelay.complete(null);
-        stallNotice.join();
     }
 
     @Override
@@ -245,7 +172,7 @@ final class SendReport extends SendEvents {
 
     /** Prints the summary, and fails if every send has failed. */
     void conclude(SendSummary summary) {
-        flushStallNotice();
+        stallNotices.flush();
 
         boolean hasResent = summary.sent() > summary.messages();
         String attempts = hasResent ? " (" + Phrases.countOf(summary.sent(), "attempt") + ")" : "";
@@ -258,7 +185,7 @@ final class SendReport extends SendEvents {
                     + " duplicates. With a ledger, check-delivery counts them all.");
         }
 
-        if (!summary.gaps().isEmpty()) {
+        if (summary.acknowledged() > 0) {
             reportLongestStalls(summary);
         }
 
@@ -269,19 +196,21 @@ final class SendReport extends SendEvents {
     }
 
     private void reportLongestStalls(SendSummary summary) {
-        List<Gaps.Gap> gaps = new ArrayList<>(summary.partitionGaps());
-        if (gaps.size() > MAX_LISTED_PARTITIONS) {
-            gaps.sort(Comparator.comparing(Gaps.Gap::length).reversed());
+        List<Stall> gaps = new ArrayList<>(summary.partitionGaps());
+        if (gaps.size() > StallNotices.MAX_LISTED_PARTITIONS) {
+            gaps.sort(Comparator.comparing(Stall::length).reversed());
         }
         List<String> stalls = gaps.stream()
-                .map(gap -> gap.partition() + ": " + seconds(gap.length()))
+                .map(gap -> gap.partition() + ": " + StallNotices.seconds(gap.length()))
                 .toList();
 
-        Gaps.Gap whole = summary.longestGap();
-        output.say("The longest time without an acknowledgement from any partition was " + seconds(whole.length())
-                + ", starting at "
-                + whole.from() + ". Longest stall per partition (excluding the wait for the producer's first"
-                + " acknowledgement): " + Phrases.firstOf(stalls, MAX_LISTED_PARTITIONS) + ".");
+        Stall whole = summary.longestGap();
+        output.say(
+                "The longest wait in which no partition acknowledged a record was %s, starting at %s. The longest wait"
+                        + " of each partition was %s.",
+                StallNotices.seconds(whole.length()),
+                Output.timestamp(whole.from()),
+                Phrases.firstOf(stalls, StallNotices.MAX_LISTED_PARTITIONS));
     }
 
     /** A full buffer is a TimeoutException too. A record that outlasts every timeout is aborted instead. */
@@ -298,9 +227,5 @@ final class SendReport extends SendEvents {
         boolean isDenied =
                 error instanceof AuthorizationException || error.getCause() instanceof AuthorizationException;
         return isDenied ? TopicStart.missingPermission(topic) : error.getMessage();
-    }
-
-    private static String seconds(Duration length) {
-        return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.steps.resilientproducer;
 
 import java.util.List;
 import java.util.Map;
+import scripts.lib.core.writes.Stall;
 
 /**
  * The totals of a run. A duplicate is a further acknowledged attempt of one record. The gaps are the longest ones, by
@@ -14,17 +15,17 @@ public record SendSummary(
         long indeterminate,
         long errors,
         long duplicates,
-        Map<Integer, Gaps.Gap> gaps) {
+        Map<Integer, Stall> gaps) {
     /** Returns the number of attempts. */
     public long sent() {
         return acknowledged + failed + indeterminate;
     }
 
-    public Gaps.Gap longestGap() {
-        return gaps.get(Gaps.Gap.WHOLE_TOPIC);
+    public Stall longestGap() {
+        return gaps.get(Stall.ALL_PARTITIONS);
     }
 
-    public List<Gaps.Gap> partitionGaps() {
+    public List<Stall> partitionGaps() {
         return gaps.values().stream().filter(gap -> gap.partition() >= 0).toList();
     }
 }

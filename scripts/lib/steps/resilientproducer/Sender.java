@@ -39,8 +39,10 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.LeaderConnections;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.core.util.Phrases;
+import scripts.lib.core.writes.Stall;
+import scripts.lib.core.writes.StallMeter;
 
-/** Performs one run. Other threads may observe it and stop it. Its lock guards the counts and the gaps. */
+/** Performs one run. Other threads may observe it and stop it. Its lock guards the counts. */
 public class Sender {
     private static final long NO_OFFSET = -1;
 
@@ -70,8 +72,9 @@ public class Sender {
 
     private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> lastAcknowledgedSendNanos = new HashMap<>();
-    private final Gaps gaps = new Gaps();
-    private final StallDetector stalls;
+    private volatile StallMeter stalls = StallMeter.live();
+    private final Object coverageLock = new Object();
+    private boolean isCovered;
     private long records;
     private long errors;
     private long duplicates;
@@ -84,7 +87,6 @@ public class Sender {
         maxDeliveryTime = ClientHints.maxDeliveryTime(effective.properties());
         pace = settings.pace();
         isResilient = settings.delivery().mode() == SendSettings.Mode.RESILIENT;
-        stalls = new StallDetector(gaps, settings.delivery().sendTimeout());
     }
 
     /** Sends until the count, the duration, {@link #stop()} or an interrupt. It then waits for the outcomes. */
@@ -94,6 +96,7 @@ public class Sender {
         try {
             TopicStart start = TopicStart.fetch(clients, settings.topic());
             connect(start);
+            stalls = StallMeter.live();
             listener.onStart(effective, start.clusterId());
             monitor.start();
             Daemons.start("client-watch", this::watchClients);
@@ -129,6 +132,7 @@ public class Sender {
         /** The first attempt remembers whether any attempt of the same record was acknowledged. */
         final Attempt first;
 
+        StallMeter.Cohort cohort;
         boolean isStored;
         boolean mustOfferAgain;
         volatile Thread sendingThread;
@@ -275,9 +279,6 @@ public class Sender {
         while (!isOver.getAsBoolean() && !listener.isKeepingUp()) {
             stopping.await(TICK_MS, MILLISECONDS);
         }
-        synchronized (this) {
-            gaps.resumed(nowUs());
-        }
         return System.nanoTime() - startNanos;
     }
 
@@ -317,17 +318,17 @@ public class Sender {
 
     private synchronized Attempt begin(Attempt attempt) {
         pending.add(attempt);
-        gaps.sent(attempt.partition, attempt.sentUs);
+        attempt.cohort = stalls.sent(attempt.partition, toNanos(attempt.sentUs));
         return attempt;
     }
 
     private void settle(Attempt attempt, SendResult result) throws IOException {
         long atUs = attempt.sentUs + result.latencyUs();
-        List<Gaps.Gap> endedGaps = List.of();
         synchronized (this) {
             if (!pending.remove(attempt)) {
                 return;
             }
+            attempt.cohort.leave();
             attempt.lane.outcomes[result.outcome().ordinal()]++;
             errors += result.error() == null ? 0 : 1;
             if (settings.ledger().isPresent()) {
@@ -337,19 +338,15 @@ public class Sender {
             if (result.outcome() == Outcome.ACKNOWLEDGED) {
                 duplicates += attempt.first.isStored ? 1 : 0;
                 attempt.first.isStored = true;
-                lastAcknowledgedSendNanos.put(result.partition(), attempt.sentUs * 1000 - epochNanos);
-                stalls.acknowledged(result.partition(), atUs);
-                endedGaps = gaps.acknowledged(result.partition(), atUs);
+                lastAcknowledgedSendNanos.put(result.partition(), toNanos(attempt.sentUs));
+                stalls.acknowledged(result.partition(), toNanos(attempt.sentUs), toNanos(atUs));
             } else {
-                gaps.unresolved(result.partition());
+                stalls.failed(result.partition(), toNanos(attempt.sentUs), toNanos(atUs));
             }
             notifyAll();
         }
 
         listener.onResult(result);
-        for (Gaps.Gap gap : endedGaps) {
-            listener.onGap(gap, Stall.Phase.ENDED);
-        }
     }
 
     private void connect(TopicStart start) throws Exception {
@@ -423,7 +420,6 @@ public class Sender {
 
     /** Writes the ledger and reports progress on its own thread, so that the network threads never wait. */
     private void monitor() {
-        boolean detectsStalls = isResilient && !effective.acks().equals("0");
         try {
             boolean isLast;
             do {
@@ -431,9 +427,7 @@ public class Sender {
                 if (settings.ledger().isPresent()) {
                     ledger.write();
                 }
-                if (detectsStalls) {
-                    pollStalls().ifPresent(listener::onStall);
-                }
+                reportCoverage(false);
                 if (!listener.onProgress(acknowledged())) {
                     stop();
                 }
@@ -443,9 +437,15 @@ public class Sender {
         }
     }
 
-    /** A stall can't begin after the run, because the client has stopped trying. */
-    private synchronized Optional<Stall> pollStalls() {
-        return stalls.poll(nowUs()).filter(stall -> stall.phase() == Stall.Phase.ENDED || ended.getCount() > 0);
+    /** Without acknowledgements, a client can't tell that a broker has stopped. */
+    private void reportCoverage(boolean isLast) {
+        synchronized (coverageLock) {
+            long nowNanos = System.nanoTime();
+            if (!isCovered && !effective.acks().equals("0") && (isLast || stalls.isDue(nowNanos))) {
+                isCovered = isLast;
+                listener.onCoverage(isLast ? stalls.finish(nowNanos) : stalls.report(nowNanos), partitions);
+            }
+        }
     }
 
     /** The producers are closed, so a pending attempt gets no response. One that was never sent has failed. */
@@ -455,14 +455,14 @@ public class Sender {
             boolean wasSent = attempt.sendingThread != null;
             attempt.resolve(NO_OFFSET, wasSent ? new KafkaException(reason) : new TimeoutException(reason));
         }
-        gaps.end(nowUs()).forEach(gap -> listener.onGap(gap, Stall.Phase.ONGOING));
+        reportCoverage(true);
         if (settings.ledger().isPresent()) {
             ledger.addEnds(lanes);
         }
 
         long failed = count(Outcome.FAILED);
         long indeterminate = count(Outcome.INDETERMINATE);
-        return new SendSummary(records, acknowledged(), failed, indeterminate, errors, duplicates, gaps.longest());
+        return new SendSummary(records, acknowledged(), failed, indeterminate, errors, duplicates, stalls.longest());
     }
 
     private void fail(Throwable e) {
@@ -473,6 +473,11 @@ public class Sender {
     /** Returns the microseconds since 1970. Setting the computer's clock doesn't affect them. */
     private long nowUs() {
         return (epochNanos + System.nanoTime()) / 1000;
+    }
+
+    /** Converts a result of {@link #nowUs} into one of System.nanoTime(). */
+    private long toNanos(long us) {
+        return us * 1000 - epochNanos;
     }
 
     private synchronized long count(Outcome outcome) {
@@ -491,8 +496,8 @@ public class Sender {
         return count(Outcome.ACKNOWLEDGED);
     }
 
-    public synchronized Optional<Gaps.Gap> longestGap() {
-        return Optional.ofNullable(gaps.longest.get(Gaps.Gap.WHOLE_TOPIC));
+    public Optional<Stall> longestGap() {
+        return Optional.ofNullable(stalls.longest().get(Stall.ALL_PARTITIONS));
     }
 
     /** This takes no lock, so a listener may call it. */

@@ -1,5 +1,7 @@
 package scripts.lib.steps.watchisr;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -11,7 +13,15 @@ import scripts.lib.core.kafka.QuorumStatus;
 
 /** Turns each change into events. */
 public class IsrEvents implements Watcher.Listener {
+    /** The quorum can seem leaderless for this long after an election, until the brokers' metadata advances. */
+    private static final Duration ELECTION_NOTICE = Duration.ofSeconds(1);
+
     private final EventSink sink;
+    private ReplicaCounts reportedCounts;
+
+    // These are the latest times at which the reported states are known to have held.
+    private Instant countsSeen;
+    private Instant vacancySeen;
 
     public IsrEvents(EventSink sink) {
         this.sink = sink;
@@ -30,15 +40,33 @@ public class IsrEvents implements Watcher.Listener {
         if (isKnown
                 && (now.controller() != before.controller()
                         || now.quorum().epoch() != before.quorum().epoch())) {
+            Long unseenMs = now.controller() < 0 ? null : msSince(vacancySeen);
             sink.emit(
                     "controller",
-                    new ControllerEvent(now.controller(), now.quorum().epoch()));
+                    new ControllerEvent(now.controller(), now.quorum().epoch(), unseenMs));
+            vacancySeen = null;
         }
 
         sink.emit("isr", isrFields(now));
+        reportedCounts = now.total();
+        countsSeen = now.watched().askedAt();
         Set<OfflineEvent> newlyOffline = offline(now);
         newlyOffline.removeAll(offline(before));
         newlyOffline.forEach(partition -> sink.emit("offline", partition));
+    }
+
+    @Override
+    public void onSnapshot(Snapshot now) {
+        if (now.total().equals(reportedCounts)) {
+            countsSeen = now.watched().askedAt();
+        }
+        if (now.quorum().isLeaderless() && now.hasRespondingBroker()) {
+            vacancySeen = Instant.parse(now.ts()).minus(ELECTION_NOTICE);
+        }
+    }
+
+    private static Long msSince(Instant seen) {
+        return seen == null ? null : Duration.between(seen, Instant.now()).toMillis();
     }
 
     Map<String, Object> isrFields(Snapshot now) {
@@ -65,6 +93,7 @@ public class IsrEvents implements Watcher.Listener {
                 now.alive() ? null : Output.timestamp(now.quorum().since()));
         event.put("controllers", now.controllers());
         event.put("needs", needs.get(now.quorum().status()));
+        event.put(countsSeen == null ? "first" : "unseenMs", countsSeen == null ? true : msSince(countsSeen));
         return event;
     }
 
@@ -79,7 +108,7 @@ public class IsrEvents implements Watcher.Listener {
 
     record NodeEvent(int node, String state) {}
 
-    record ControllerEvent(int controller, long epoch) {}
+    record ControllerEvent(int controller, long epoch, Long unseenMs) {}
 
     record OfflineEvent(String topic, int partition) {}
 

@@ -95,6 +95,7 @@ final class IsrReport extends IsrEvents implements AutoCloseable {
 
     @Override
     public void onSnapshot(Snapshot now) {
+        super.onSnapshot(now);
         reportRecoveries(now);
         if (screen.isOn()) {
             screen.draw(new Screen(now, screen.width(), screen.height()).lines((long) seconds()));

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static scripts.lib.core.util.ExitCodes.FAILED;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -83,6 +84,7 @@ final class TopicReader {
             return latest;
         }
 
+        Instant askedAt = Instant.now();
         long startNanos = System.nanoTime();
         var described = describeTopics(admin, Math.max(timeoutMs, SLOWDOWN_TOLERATED * describeMs));
         describeMs = Await.millisSince(startNanos);
@@ -111,7 +113,7 @@ final class TopicReader {
 
         var byCounting = partitions.stream().collect(partitioningBy(partition -> isCounted(partition.topic())));
         described.keySet().removeIf(topic -> !isCounted(topic));
-        latest = new WatchedTopics(described, byCounting.get(true), gaps, byCounting.get(false));
+        latest = new WatchedTopics(described, byCounting.get(true), gaps, byCounting.get(false), askedAt);
         latestBrokers = brokers;
         latestNanos = System.nanoTime();
         return latest;

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import picocli.CommandLine.TypeConversionException;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
-import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.NodeName;
@@ -76,7 +76,7 @@ public final class Guesses {
     private final Map<Question, List<Guess>> guesses = new EnumMap<>(Question.class);
     private final Map<Question, Solution> solutions = new EnumMap<>(Question.class);
     private final NavigableMap<Long, Integer> controllerByTimeMicros = new TreeMap<>();
-    private final OutageStream outageStream = new OutageStream();
+    private final RunEvidence evidence = new RunEvidence(false);
 
     private Guesses() {}
 
@@ -159,7 +159,7 @@ public final class Guesses {
             return List.of();
         }
 
-        List<Outage> outages = OutageAnalysis.of(grader.outageStream).outages();
+        List<Outage> outages = new OutageAnalysis(grader.evidence).findings.outages();
         if (!outages.isEmpty()) {
             grader.solveWaitAndPhase(outages.get(0));
             long secondFaultMicros =
@@ -180,7 +180,7 @@ public final class Guesses {
             case "verdict" -> recordSolution(Question.LOST, event.whole("lost", 0), event.time());
             default -> {}
         }
-        outageStream.add(event);
+        evidence.add(this, event);
     }
 
     /** Skips events that include a solution, because they are the output of an earlier grading. */

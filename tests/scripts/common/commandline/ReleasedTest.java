@@ -63,6 +63,10 @@ class ReleasedTest {
         return all("run");
     }
 
+    static List<Path> steps() throws IOException {
+        return all("steps");
+    }
+
     static List<Path> matrices() throws IOException {
         return all("matrix");
     }
@@ -126,10 +130,11 @@ class ReleasedTest {
         assertFalse(ledgers.get(0).open, "its last line is not known");
     }
 
-    @Test
-    void theEventFilesOfTheStepsAreReadWhole() throws Exception {
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("steps")
+    void theEventFilesOfTheStepsAreReadWhole(Path released) throws Exception {
         List<String> files;
-        try (Stream<Path> steps = Files.list(Repository.ROOT.resolve("tests/released/b3b9fad/steps"))) {
+        try (Stream<Path> steps = Files.list(released)) {
             files = steps.map(step -> step.resolve("events.jsonl").toString()).toList();
         }
 
@@ -138,6 +143,16 @@ class ReleasedTest {
 
         assertTrue(outages.out().contains("kill node "), outages.out());
         assertEquals("", outages.err());
+    }
+
+    @Test
+    void aWitnessLedgerIsReadWhole() throws Exception {
+        Path file = Repository.ROOT.resolve("tests/released/f32adf4f/steps/witness/ledger.jsonl");
+
+        List<ProducerLedger> ledgers = LedgerReader.read(file.toFile());
+
+        assertEquals(1, ledgers.size());
+        assertFalse(ledgers.getFirst().open);
     }
 
     @Test

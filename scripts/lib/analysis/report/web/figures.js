@@ -96,12 +96,11 @@ function clientFigures(run) {
   const sendErrors = run.errors.reduce((sum, error) => sum + error.n, 0);
 
   /** @param {number} seconds */
-  const formatGap = seconds => seconds ? dur(seconds) : translate('web.figure.under', run.leastGap);
+  const formatGap = seconds => seconds ? dur(seconds) : translate('web.writes.no-stall');
 
   return [
-    costFigure(translate('web.metric.write-stall'),
-      run.acks ? longestStall(run) : longestStall(run) || null, formatGap),
-    costFigure(translate('web.metric.stall-of-all'), run.acks ? longestGap(run) : null, formatGap),
+    costFigure(translate('web.metric.write-stall'), run.writers.length ? run.longestWriteStall : null, formatGap),
+    costFigure(translate('web.metric.stall-of-all'), run.writers.length ? longestGap(run) : null, formatGap),
     costFigure(translate('web.metric.consumer-stall'), run.records ? run.longestStall : null, dur),
     costFigure(translate('web.metric.send-errors'), run.acks ? sendErrors : null, num),
     neutralFigure(translate('web.metric.fewest-in-sync'), run.isr.x.length ? lowest(run) : null, num),

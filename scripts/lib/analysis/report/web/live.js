@@ -113,10 +113,6 @@ function showNew(loaded) {
   const before = whole();
   const showedAll = isSame(span, before);
   const showedUsual = isSame(span, opening());
-  loaded.runs.forEach((run, i) => {
-    run.hasGrown = run.acks > data.runs[i]?.acks;
-    run.grewAt = run.hasGrown ? Date.now() : data.runs[i]?.grewAt;
-  });
   data = loaded;
   fill('top', parsed(loaded.top ?? ''));
   storyPlaces().forEach((place, i) => views[i] && place.replaceWith(views[i].places.story));

@@ -92,12 +92,6 @@ const wasFrozenFirst = run =>
 /** @param {Run} run */
 const longestGap = run => max(run.gaps.map(([from, to]) => to - from));
 
-/** Returns the longest stall of any one partition in seconds, as the headline gives it. @param {Run} run */
-const longestStall = run => max([
-  ...run.outages.map(({ gap }) => (gap?.ms ?? 0) / 1000),
-  ...run.partitions.flatMap(({ gaps }) => gaps.map(([from, to]) => to - from)),
-]) || longestGap(run);
-
 /** @param {Run} run @param {number} t */
 function gapAt(run, t) {
   const gap = run.gaps.find(([from, to]) => t >= from && t < to);

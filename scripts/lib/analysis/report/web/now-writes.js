@@ -1,11 +1,18 @@
 // Describes whether a run in progress can still write. An acknowledgement counts as evidence only if its record was
 // sent after the latest fault, so the answer is pending for a moment after each fault.
 
-/** @type {(run: Run) => boolean} */
-const isWriting = run => isProducing(run) && run.waiting.length > 0;
+/** A writer reports every second, so one that has been silent for this long was killed or is frozen. */
+const MAX_WRITER_SILENCE_SECONDS = 5;
+
+/** @type {(run: Run) => Writer[]} */
+const runningWriters = run =>
+  run.writers.filter(({ hasEnded, to }) => !hasEnded && currentSeconds(run) - to < MAX_WRITER_SILENCE_SECONDS);
 
 /** @type {(run: Run) => boolean} */
-const awaitsFirstAck = ({ lastAck, producer }) => lastAck == null || (producer != null && lastAck < producer[0]);
+const isWriting = run => runningWriters(run).length > 0;
+
+/** @type {(run: Run) => boolean} */
+const awaitsFirstAck = run => (run.lastAck ?? -Infinity) < min(runningWriters(run).map(({ from }) => from));
 
 /**
  * Explains why it isn't certain that all writes of a running producer are acknowledged.
@@ -37,7 +44,7 @@ function describeWrites(run) {
     return describeUnconfirmedWrites(run)
       || translate('web.now.last-ack', timeOfDay(run, run.lastAck ?? 0));
   }
-  if (run.producer || run.acks) {
+  if (run.writers.length) {
     return translate('web.now.no-producer');
   }
   return run.cluster ? '' : translate('web.now.no-producer-events');

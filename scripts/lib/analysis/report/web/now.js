@@ -1,12 +1,11 @@
 // Writes the dashboard's headline while a run has no result yet. Stalled writes take priority over the cluster's
-// metadata, which can look healthy long after the last successful write. Stall times keep growing between events.
+// metadata, which can look healthy long after the last successful write.
 
 /** After this long without an event, the last known state may be out of date. */
 const STALE_AFTER_SECONDS = 10;
 
-/** A producer is stalled if it has waited longer than both of these limits for an acknowledgement. */
+/** A shorter stall doesn't become the headline. */
 const MIN_STALL_SECONDS = 2;
-const MIN_STALL_SEND_INTERVALS = 3;
 
 /** The dashboard counts as disconnected after this long without a message from the server. */
 const CONNECTION_TIMEOUT_MS = 4000;
@@ -34,7 +33,6 @@ function showLiveStatus() {
         element.children[i].textContent = text;
       }
     });
-    updateOngoingStall(element.parentElement, run);
   }
 }
 
@@ -70,42 +68,15 @@ function unlessOutdated(run, status) {
 }
 
 /**
- * Updates the duration in the incident bar of a stall that hasn't ended yet.
- * @param {Element | null} runSection
- * @param {Run} run
- */
-function updateOngoingStall(runSection, run) {
-  const stalled = stalledProducers(run);
-  const stallSeconds = currentSeconds(run) - earliestStallStart(stalled);
-  const areAllStalled = stalled.length === run.waiting.length;
-  if (!runSection || !areAllStalled || Math.floor(stallSeconds) <= longestGap(run)) {
-    return;
-  }
-
-  const duration = formatStall(stallSeconds);
-  runSection.querySelectorAll('.open:only-child b').forEach(barLabel => {
-    barLabel.textContent = duration;
-  });
-  runSection.querySelectorAll('li:has(.open:only-child) p .of').forEach(total => {
-    total.textContent = translate('web.bars.at-least', duration);
-  });
-}
-
-/**
  * Chooses the most important fact about the run's current state.
  * @param {Run} run
  * @returns {LiveStatus}
  */
 function liveStatus(run) {
-  const stalled = stalledProducers(run);
-  if (stalled.length) {
-    return {
-      severity: stalled.length === run.waiting.length ? 'fail' : 'incomplete',
-      headline: describeStall(run, stalled),
-      details: [describeCauseOfStall(run), describeStallStart(run, stalled)],
-    };
+  const stall = statusOfStall(run);
+  if (stall) {
+    return stall;
   }
-
   if (run.cluster && leadsWithFindings(run, run.cluster.overview)) {
     return statusFromFindings(run, run.cluster);
   }
@@ -127,7 +98,7 @@ function liveStatus(run) {
     return { severity: 'fail', headline, details: [translate('web.pending.others')] };
   }
 
-  if (controllerId == null && !run.acks) {
+  if (controllerId == null && !run.writers.length) {
     const waiting = run.events ? translate('web.live.awaiting-controller') : translate('web.live.awaiting-events');
     return { severity: 'none', headline: waiting, details: [describeReplicas(run)] };
   }
@@ -212,50 +183,32 @@ function currentSeconds(run) {
 const isStale = run => !run.cluster && currentSeconds(run) - run.end > STALE_AFTER_SECONDS;
 
 /**
- * Returns the entries of run.waiting whose acknowledgement is overdue. If all producers seem stalled although the
- * acknowledgement count is still growing, then only the events are late, and the result is empty.
+ * Describes the stalls that the running writers have reported as still lasting.
  * @param {Run} run
- * @returns {Run['waiting']}
+ * @returns {LiveStatus | null}
  */
-function stalledProducers(run) {
-  /** @param {Run['waiting'][0]} producer */
-  const isStalled = ([waitingSince, sendInterval]) =>
-    currentSeconds(run) - waitingSince > Math.max(MIN_STALL_SECONDS, MIN_STALL_SEND_INTERVALS * sendInterval);
-  const stalled = isProducing(run) ? run.waiting.filter(isStalled) : [];
+function statusOfStall(run) {
+  const writers = runningWriters(run);
+  const allSince = max(writers.map(({ allStalledSince }) => allStalledSince ?? Infinity), -Infinity);
+  const someSince = min(writers.map(writer => writer.someStalledSince ?? writer.allStalledSince ?? Infinity));
+  const now = max(writers.map(({ to }) => to), -Infinity);
+  if (!(now - someSince >= MIN_STALL_SECONDS)) {
+    return null;
+  }
 
-  const isAckCountGrowing = run.hasGrown || Date.now() - (run.grewAt ?? 0) < MIN_STALL_SECONDS * 1000;
-  return isAckCountGrowing && stalled.length === run.waiting.length ? [] : stalled;
-}
-
-/** @type {(stalled: Run['waiting']) => number} */
-const earliestStallStart = stalled => min(stalled.map(([waitingSince]) => waitingSince));
-
-/** @type {(seconds: number) => string} */
-const formatStall = seconds => seconds < 60 ? translate('web.format.seconds', Math.floor(seconds)) : dur(seconds);
-
-/**
- * @param {Run} run
- * @param {Run['waiting']} stalled
- * @returns {string}
- */
-function describeStall(run, stalled) {
   // No-break spaces keep a narrow screen from separating the number and its unit.
-  const duration = formatStall(Math.floor(currentSeconds(run) - earliestStallStart(stalled))).replace(/ /g, '\u00a0');
-  return stalled.length === run.waiting.length
-    ? translate('web.live.no-ack', duration)
-    : translate('web.live.stalled-producers', stalled.length, run.waiting.length, duration);
-}
+  /** @param {number} start */
+  const until = start => dur(now - start).replace(/ /g, '\u00a0');
+  if (!(now - allSince >= MIN_STALL_SECONDS)) {
+    const headline = translate('web.live.some-stalled', until(someSince));
+    return { severity: 'incomplete', headline, details: [describeCauseOfStall(run)] };
+  }
 
-/**
- * @param {Run} run
- * @param {Run['waiting']} stalled
- * @returns {string}
- */
-function describeStallStart(run, stalled) {
-  const time = timeOfDay(run, earliestStallStart(stalled));
-  return awaitsFirstAck(run)
-    ? translate('web.live.producer-started', time)
-    : translate('web.now.last-ack', time);
+  const start = awaitsFirstAck(run)
+    ? translate('web.live.producer-started', timeOfDay(run, allSince))
+    : translate('web.now.last-ack', timeOfDay(run, run.lastAck ?? allSince));
+  const headline = translate('web.live.no-ack', until(allSince));
+  return { severity: 'fail', headline, details: [describeCauseOfStall(run), start] };
 }
 
 /**

@@ -180,7 +180,7 @@ function leadersOf(run, partition) {
   const leaders = intervals(partition.x, run.end).map(([from, to], k) => ({ from, to, leader: partition.leader[k] }));
   if (!leaders.length || leaders[0].from > 0) {
     // Without an acknowledgement, nothing shows that the partition existed before its first leader was seen.
-    const from = firstAckOf(run, partition) ?? (partition.acks ? 0 : leaders[0]?.from ?? 0);
+    const from = firstAckOf(run, partition) ?? (partition.isWritten ? 0 : leaders[0]?.from ?? 0);
     const to = leaders.length ? leaders[0].from : run.lastAck ?? run.end;
     return from < to ? [{ from, to, leader: NOT_KNOWN }, ...leaders] : leaders;
   }
@@ -189,7 +189,7 @@ function leadersOf(run, partition) {
 
 /** @param {Run} run @param {LedPartition} partition */
 const firstAckOf = ({ single }, partition) =>
-  single && partition.acks ? single.x.find((t, k) => single.p[k] === partition.p) : null;
+  single && partition.isWritten ? single.x.find((t, k) => single.p[k] === partition.p) : null;
 
 /**
  * Returns when nobody knew whether a node still led: it did not answer, or there was no quorum to say so.

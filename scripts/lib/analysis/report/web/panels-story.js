@@ -11,9 +11,6 @@ const PHASES_HEIGHT_PX = 22;
 /** The catch-up burst after a stall would flatten the rest of the chart, so peaks this far above the median are cut. */
 const MAX_PEAK_TO_MEDIAN_RATIO = 3;
 
-/** The writes of a bin are spread over at least this time, so that the edge of a stall can't cause a spike. */
-const MIN_ACTIVE_SECONDS = .1;
-
 /** A wait is labeled as affecting all writes if no write was acknowledged for more than this share of it. */
 const FULL_STALL_SHARE = .8;
 
@@ -36,8 +33,16 @@ function storyShowsConsumers({ waits, faults, memberFaults, records, acks }) {
 /** @type {(run: Run) => Bins} */
 const storyBins = run => storyShowsConsumers(run) ? run.processed : run.rate;
 
+/** perf reports no single acknowledgements, so its intervals give the rate. @type {(run: Run) => boolean} */
+const storyShowsLoad = run => !run.acks && !run.records && run.writers.length > 0 && run.windows.x.length > 0;
+
 /** @type {(run: Run) => uPlot.AlignedData} */
-const storyRates = run => storyShowsConsumers(run) ? dense(run.processed) : ratesAroundStalls(run);
+function storyRates(run) {
+  if (storyShowsLoad(run)) {
+    return windowSteps(run.windows, [run.windows.rate]);
+  }
+  return storyShowsConsumers(run) ? dense(run.processed) : ratesAroundStalls(run);
+}
 
 /** @type {(wait: Wait) => Span} */
 const waitSpan = ({ phases }) => [phases[0].x[0], last(phases).x[1]];
@@ -52,7 +57,7 @@ const storyPanel = {
   top: STORY_TOP_PX,
   below: PHASES_HEIGHT_PX,
   hasTimes: true,
-  has: run => run.acks > 0 || run.records > 0,
+  has: run => run.acks > 0 || run.records > 0 || storyShowsLoad(run),
   height: () => STORY_TOP_PX + STORY_PLOT_HEIGHT_PX + PHASES_HEIGHT_PX + HEIGHT_OF_X_AXIS,
   data: storyRates,
   series: () => [stepLine('', () => C.lines[0], { fill: () => C.lines[0] + '26' })],
@@ -77,14 +82,19 @@ const storyPanel = {
     const errors = countAt(run.errorTimes, t);
     const phase = run.waits.flatMap(({ phases }) => phases).find(({ x: [from, to] }) => t >= from && t < to);
     return [
-      rateAt(storyBins(run), t),
+      storyShowsLoad(run) ? translate('web.load.rate', run.windows.rate[windowAt(run, t)]) : rateAt(storyBins(run), t),
       errors ? translate('web.writes.errors', errors) : null,
       phase ? phase.time + ' ' + phase.name : null,
       storyShowsConsumers(run) ? null : gapAt(run, t),
     ];
   },
 
-  rest: run => run.open ? [translate('web.writes.no-ack-since', timeOfDay(run, last(run.gaps)[0]))] : [],
+  rest(run) {
+    const since = runningWriters(run).map(({ allStalledSince }) => allStalledSince ?? Infinity);
+    return LIVE && Number.isFinite(max(since, -Infinity))
+      ? [translate('web.writes.no-ack-since', timeOfDay(run, max(since, -Infinity)))]
+      : [];
+  },
 
   key: run => [
     ...(run.lostRecords ? [lostRecordsLegend(run.lostRecords)] : []),
@@ -93,30 +103,27 @@ const storyPanel = {
 };
 
 /**
- * A long run has wide bins, which would average a stall away. The rate is therefore zero during each stall, and a bin's
- * writes are spread over its remaining time.
+ * A long run has wide bins, which would average a stall away. The rate is therefore zero during each stall. At other
+ * times, only the bin's mean rate is known.
  * @param {Run} run
  * @returns {uPlot.AlignedData}
  */
-function ratesAroundStalls({ rate: bins, silences }) {
+function ratesAroundStalls({ rate: bins, gaps }) {
   const [times, rates] = dense(bins);
   if (bins.width <= 1) {
     return [times, rates];
   }
 
-  const stalls = joinedSpans(silences);
+  const stalls = joinedSpans(gaps);
 
   /** @type {[t: number, rate: number][]} */
   const steps = [];
   for (let i = 0; i + 1 < times.length; i++) {
-    const parts = without(stalls, times[i], times[i + 1]);
-    const activeSeconds = parts.reduce((sum, [from, to]) => sum + to - from, 0);
-    const rate = (rates[i] ?? 0) * bins.width / Math.max(activeSeconds, MIN_ACTIVE_SECONDS);
-    for (const [from, to] of parts) {
+    for (const [from, to] of without(stalls, times[i], times[i + 1])) {
       if (steps.length && last(steps)[0] === from) {
         steps.pop();
       }
-      steps.push([from, rate], [to, 0]);
+      steps.push([from, rates[i] ?? 0], [to, 0]);
     }
   }
 
@@ -146,7 +153,7 @@ function storySubtitle({ lostRecords, waits }) {
 function rateAxisMaximum(run) {
   const { n: counts, width } = storyBins(run);
   const rates = inOrder(counts.map(count => count / width));
-  const median = rates[Math.floor(rates.length / 2)] ?? 1;
+  const median = rates[Math.floor(rates.length / 2)] ?? Infinity;
   const peak = max(Array.from(storyRates(run)[1], rate => rate ?? 0)) || 1;
   return peak > MAX_PEAK_TO_MEDIAN_RATIO * median ? 2 * median : 1.25 * peak;
 }
@@ -185,7 +192,7 @@ function waitCaption(run, wait) {
 
   const [from, to] = waitSpan(wait);
   let secondsWithoutAcks = 0;
-  for (const [gapFrom, gapTo] of joinedSpans(run.silences)) {
+  for (const [gapFrom, gapTo] of joinedSpans(run.gaps)) {
     secondsWithoutAcks += Math.max(0, Math.min(gapTo, to) - Math.max(gapFrom, from));
   }
 

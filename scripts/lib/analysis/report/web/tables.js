@@ -106,20 +106,16 @@ function faultRow(run, outage) {
  * @param {Run} run @param {FaultCost} outage @param {Moment} moment @param {string} none
  */
 function momentCell(run, outage, moment, none) {
-  if (outage[moment] == null) {
-    return [none];
+  const range = outage.ranges[moment];
+  if (range) {
+    const least = '+' + dur(range.leastMs / 1000);
+    return [range.mostMs == null
+      ? translate('web.bars.at-least', least)
+      : translate('web.outages.range', least, '+' + dur(range.mostMs / 1000))];
   }
 
-  const time = '+' + dur(outage[moment] - outage.at);
-  const isBound = outage.notes.includes(BOUND_NOTES[moment]);
-  return [isBound ? translate('web.outages.by', time) : time, clock(run, outage[moment])];
+  return outage[moment] == null ? [none] : ['+' + dur(outage[moment] - outage.at), clock(run, outage[moment])];
 }
-
-/**
- * These remarks mean that no watcher was running, so a moment is only an upper bound.
- * @type {Record<string, string>}
- */
-const BOUND_NOTES = { elected: 'note.elected-by', inSync: 'note.in-sync-by' };
 
 /** What to say where a moment was not seen, by the remark of outages on it. */
 const CONTROLLER_NOTES = {
@@ -160,14 +156,12 @@ function inSyncCell(run, outage) {
 /** @param {Run} run @param {FaultCost} outage */
 const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withoutAck(run, outage));
 
-const LEAST_REPORTED_GAP_MS = 200;
-
 /** Says why no partition had to be waited for, or that it still is. @param {Run} run @param {FaultCost} outage */
 function withoutAck(run, outage) {
-  if (!run.acks) {
+  if (outage.notes.includes('note.no-producer')) {
     return translate('web.outages.no-producer');
   }
-  if (outage.isOpen || outage.gap && !outage.gap.ended) {
+  if (outage.gap && !outage.gap.ended) {
     return translate('web.outages.not-yet');
   }
   if (run.pending?.faults.includes(run.outages.indexOf(outage) + 1)) {
@@ -176,12 +170,9 @@ function withoutAck(run, outage) {
   if (outage.notes.includes('note.only-back')) {
     return translate('web.outages.no-stall');
   }
-  if (outage.gap && outage.gap.ms >= LEAST_REPORTED_GAP_MS) {
-    return translate('web.outages.not-observed');
-  }
-  return run.lastAck != null && run.lastAck < outage.at
-    ? translate('web.outages.not-observed')
-    : translate('web.writes.no-stall');
+  return outage.notes.includes('note.no-outage')
+    ? translate('web.writes.no-stall')
+    : translate('web.outages.not-observed');
 }
 
 /** @param {FaultCost} outage */
@@ -295,7 +286,7 @@ function clusterTable(run) {
     table('cards nodes', heads, rows),
     el('p', { class: 'of' }, translate('web.status.checked-at', cluster.asOf.slice(11, 19))
       + (since ? ' ' + translate('web.now.frozen', since) : '')
-      + (run.producer || run.acks ? '' : ' ' + translate('web.now.no-producer-events'))),
+      + (run.writers.length ? '' : ' ' + translate('web.now.no-producer-events'))),
   ];
 }
 

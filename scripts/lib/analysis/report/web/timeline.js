@@ -280,7 +280,8 @@ function whole() {
  */
 function opening() {
   const [low, high] = whole();
-  const begins = data.runs.flatMap(run => run.producer ? [run.producer[0], ...run.faults.map(({ t }) => t)] : [low]);
+  const begins = data.runs.flatMap(run =>
+    run.writers.length ? [...run.writers.map(({ from }) => from), ...run.faults.map(({ t }) => t)] : [low]);
   const from = min(begins);
   const to = Math.max(from + 1, max(data.runs.map(lastOfInterest), -Infinity));
   const margin = .02 * (to - from);
@@ -289,12 +290,12 @@ function opening() {
 
 /** Returns when the last client ended, or what was broken was whole again, if that was later. @param {Run} run */
 function lastOfInterest(run) {
-  const isOver = run.producer ? run.producer[1] != null : run.verdict != null;
+  const isOver = run.writers.length ? run.writers.every(({ hasEnded }) => hasEnded) : run.verdict != null;
   if (!isOver || LIVE && !run.verdict) {
     return run.end;
   }
   const repairs = [...run.restored.map(({ t }) => t), ...run.outages.map(outage => outage.inSync ?? 0)];
-  const clients = [run.producer?.[1], run.lastAck, last(run.processed.x)];
+  const clients = [...run.writers.map(({ to }) => to), run.lastAck, last(run.processed.x)];
   return Math.min(run.end, max([...clients.map(t => t ?? 0), ...repairs], run.begin));
 }
 

@@ -37,16 +37,9 @@ interface Run {
   processing: ProcessingVerdict | null;
   lostRecords: LostRecords | null;
 
-  /** From when to when there was a producer; null as an end while there is one. */
-  producer: [from: number, to: number | null] | null;
-  /** Since when each producer that has not ended waits, and its usual interval. */
-  waiting: [since: number, usual: number][];
+  writers: Writer[];
   acks: number;
   lastAck: number | null;
-  /** Live, when the page last heard of more acknowledgements, as Date.now() has it. */
-  grewAt?: number;
-  /** Whether the newest data has more than what was there before it, however long ago that was asked for. */
-  hasGrown?: boolean;
   rate: Bins;
   /** Each acknowledgement, while they are few. */
   single?: { x: number[], us: number[], seq: number[], p: number[] };
@@ -54,14 +47,10 @@ interface Run {
   delays: Bins;
   errorTimes: Bins;
   errors: { error: string, first: number, n: number }[];
-  /** The times in which one of the writers had no acknowledgement. */
+  /** The stalls in which no partition acknowledged anything. */
   gaps: Span[];
-  /** The parts of the gaps in which the other writers had none either. They can overlap. */
-  silences: Span[];
-  /** Shorter ones, in seconds, are not reported. */
-  leastGap: number;
-  /** Whether the last gap has not ended. */
-  open: boolean;
+  /** The longest stall of any partition, in seconds. */
+  longestWriteStall: number;
 
   processed: Bins;
   refusedCommits: Bins;
@@ -153,7 +142,7 @@ interface NodeLink {
 interface LedPartition {
   topic: string;
   p: number;
-  acks: number;
+  isWritten: boolean;
   x: number[];
   /** Ids of nodes, NO_LEADER or NOT_KNOWN. */
   leader: number[];
@@ -205,7 +194,17 @@ interface FaultCost extends Partial<Record<Moment, number>> {
   notes: string[];
   /** The longest gap of a partition, and its phases in milliseconds. */
   gap: { topic: string, partition: number, ms: number, ended: boolean, [phase: string]: any } | null;
-  isOpen?: boolean;
+  /** The moments that the evidence doesn't fix, in milliseconds after the fault. */
+  ranges: Partial<Record<Moment, { leastMs: number, mostMs: number | null }>>;
+}
+
+/** A writer of one topic, as of its latest report. */
+interface Writer {
+  from: number;
+  to: number;
+  hasEnded: boolean;
+  allStalledSince?: number;
+  someStalledSince?: number;
 }
 
 /** The longest wait of a partition after a fault. */

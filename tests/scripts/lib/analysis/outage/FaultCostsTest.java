@@ -54,11 +54,8 @@ class FaultCostsTest extends OutageEvents {
 
     private static void assertUnnoticed(Outage outage) {
         assertEquals(
-                Arrays.asList(null, null, 5.0),
-                Arrays.asList(
-                        outage.moments().firstAck(),
-                        outage.moments().lastAck(),
-                        outage.worst().ms()),
+                Arrays.asList(null, null, null),
+                Arrays.asList(outage.moments().firstAck(), outage.moments().lastAck(), outage.worst()),
                 outage.toString());
         noted(outage, "This fault didn't cause an outage. No partition stalled for 200 ms or longer.");
     }
@@ -276,7 +273,7 @@ class FaultCostsTest extends OutageEvents {
     @Test
     void aStreamThatEndsWithTheFaultDoesNotSayWhatItCost() throws Exception {
         healthy().fault(1020, 2, "stop").ack(0, 1100, 1105).ack(1, 1200, 1205);
-        noted(only(), "events stop 0.2 s after this fault, so its impact can't be measured");
+        noted(only(), "No writer was sending all the time during this fault");
     }
 
     /** A dashboard that starts when the quorum is lost has never seen the controller that was killed. */

@@ -4,10 +4,15 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
 import java.util.*;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.stream.*;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.Outages;
+import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.core.events.Event;
 import support.Golden;
 import support.TestCluster;
 
@@ -86,6 +91,10 @@ class OutageConsumersTest extends OutageEvents {
         return groups.get(0);
     }
 
+    static Gap worst(GroupOutage group) {
+        return Collections.max(group.partitions(), Comparator.comparing(Gap::ms));
+    }
+
     /** Returns the phases before/lead/commit/owner/record/open in milliseconds; - is an absent one. */
     static String phases(Gap stall) {
         return phases(stall, Gap.Phase.OF_CONSUMERS);
@@ -113,7 +122,7 @@ class OutageConsumersTest extends OutageEvents {
         assertEquals("50 3700 - - 100 -", phases(group.partitions().get(0)));
         assertEquals("- 3660 - - 70 -", phases(group.partitions().get(1)), "this record was sent after the fault");
         assertEquals("50 3710 - - 70 -", phases(group.all()), "partition 1 was the first to be processed");
-        assertEquals(3850, group.worst().ms());
+        assertEquals(3850, worst(group).ms());
         assertEquals(Arrays.asList(null, null, 3780.0, 3800.0), moments(group), "nobody lost a partition");
         assertEquals(3815.0, drainedMs(group, group.all(), only()), "the record sent at 1200 was the last one behind");
         assertEquals(3785.0, drainedMs(group, group.partitions().get(1), only()));
@@ -148,7 +157,7 @@ class OutageConsumersTest extends OutageEvents {
                 .led(4760, 1, 3, 4, 3);
         record("m-0", 0, 1200, 4850).record("m-1", 1, 1300, 4860);
         for (Outage outage : seen().outages())
-            assertEquals(3650.0, outage.consumers().get(0).worst().ms());
+            assertEquals(3650.0, worst(outage.consumers().get(0)).ms());
     }
 
     @Test
@@ -164,14 +173,14 @@ class OutageConsumersTest extends OutageEvents {
     void aLateCommitHoldsUpARebalance() throws Exception {
         killed().commit(6000, "m-1", 4940, "confirmed").assigned(6010, "m-1").assigned(6500, "m-0", 0, 1);
         record("m-0", 1, 1100, 6600).record("m-0", 0, 1000, 4850).commit(6900, "m-1", 250, "confirmed");
-        assertEquals("- 3660 1240 500 100 -", phases(cost().worst()));
+        assertEquals("- 3660 1240 500 100 -", phases(worst(cost())));
         assertEquals(List.of(4950.0, 5450.0), moments(cost()).subList(0, 2));
     }
 
     @Test
     void aRecordThatIsProcessedAgainEndsNoStall() throws Exception {
         killed().processed("m-0", 0, 0, 200, 4800).record("m-0", 0, 1000, 5800);
-        assertEquals("50 3700 - - 1050 -", phases(cost().worst()), "the record of 1000 waited all the time");
+        assertEquals("50 3700 - - 1050 -", phases(worst(cost())), "the record of 1000 waited all the time");
     }
 
     // ---- The end of the stream ----
@@ -181,7 +190,8 @@ class OutageConsumersTest extends OutageEvents {
         killed();
         for (int ms = 1100; ms < 9000; ms += 100) written(ms / 100 % 2, ms, Math.max(4800, ms + 5));
         GroupOutage group = cost();
-        assertEquals("- 3550 - - - 4155", phases(group.partitions().get(0)), "nobody processes what was sent at 1200");
+        assertEquals(
+                "- - - - - 4105", phases(group.partitions().get(0)), "Nothing acknowledged since 4800 is processed.");
         assertFalse(group.all().ended());
         assertEquals(Arrays.asList(null, null, null, null), moments(group));
         assertTrue(
@@ -215,12 +225,17 @@ class OutageConsumersTest extends OutageEvents {
     }
 
     @Test
-    void ofABatchTheLastRecordIsTheLastInAnyOrder() {
-        SendTimes sends = new SendTimes();
-        for (int offset : new int[] {4, 5, 4}) sends.written(offset, 100);
-        assertEquals(5, sends.lastOffset());
-        sends.written(0, 101);
-        assertEquals(0, sends.lastOffset(), "of a topic that was made anew");
+    void theLastRecordOfABatchHasTheHighestOffsetInAnyOrder() {
+        RunEvidence evidence = new RunEvidence(true);
+        for (int offset : new int[] {4, 5, 4}) {
+            ack(0, 95, 100).with("offset", offset);
+        }
+        events.forEach(event -> evidence.add("", new Event(event)));
+        assertEquals(5, evidence.written.get(new TopicPartition("t", 0)).offset());
+
+        ack(0, 96, 101).with("offset", 0);
+        evidence.add("", new Event(events.getLast()));
+        assertEquals(0, evidence.written.get(new TopicPartition("t", 0)).offset(), "The topic was created again.");
     }
 
     /** The topic is made anew between two runs, and its offsets begin at 0 again. */
@@ -233,7 +248,7 @@ class OutageConsumersTest extends OutageEvents {
         fault(61_050, 2, "kill").led(64_000, 0, 1, 4, 1, 3).led(64_000, 1, 3, 4, 1, 3);
         record("m-0", 0, 61_100, 64_100);
         flow(64_200, 64_500);
-        assertEquals("- 2900 - - 100 -", phases(cost().worst()));
+        assertEquals("- 2900 - - 100 -", phases(worst(cost())));
         assertEquals(List.of(), seen().stalls(), "nobody waited between the runs");
     }
 

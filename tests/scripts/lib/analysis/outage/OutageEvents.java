@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.*;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.stream.*;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.core.events.Event;
 import support.PlantedEvents;
 
@@ -65,9 +68,10 @@ abstract class OutageEvents extends PlantedEvents<OutageEvents> {
 
     /** Returns what outages finds in events, in whatever order they are. */
     static OutageFindings found(List<Map<String, Object>> events) {
-        OutageStream stream = new OutageStream();
-        events.forEach(event -> stream.add(new Event(event)));
-        return OutageAnalysis.of(stream);
+        // The order of the lines says nothing about the clocks, because a test adds its events in any order.
+        RunEvidence evidence = new RunEvidence(true);
+        events.forEach(event -> evidence.add(new Object(), new Event(event)));
+        return new OutageAnalysis(evidence).findings;
     }
 
     OutageFindings seen() throws Exception {
@@ -128,7 +132,17 @@ abstract class OutageEvents extends PlantedEvents<OutageEvents> {
         events.addAll(List.copyOf(events));
         for (int seed = 0; seed < 20; seed++) {
             Collections.shuffle(events, new Random(seed));
-            assertEquals(expected, found(events), "seed " + seed);
+            assertEquals(outputLines(expected), outputLines(found(events)), "seed " + seed);
         }
+    }
+
+    /** Returns the events and tables that the {@code outages} command would print. */
+    static List<String> outputLines(OutageFindings findings) {
+        List<String> lines = new ArrayList<>();
+        findings.emitTo((type, fields) -> lines.add(type + Arrays.asList(fields)));
+
+        String tables = new OutageTable(findings, OutageTable.Gaps.ALL_PARTITIONS).text();
+        lines.addAll(tables.lines().toList());
+        return lines;
     }
 }

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.Event;
 
 /** Tests the SLOs on a run in which node 2 is killed at 10 s, and returns at 70 s. */
 class OutageGateTest {
-    private final OutageStream stream = new OutageStream();
+    private final RunEvidence evidence = new RunEvidence(true);
 
     private static String time(int seconds) {
         return Instant.parse("2027-01-05T00:00:00Z").plusSeconds(seconds).toString();
@@ -22,19 +23,21 @@ class OutageGateTest {
     private void add(int seconds, String source, String type, Object... fields) {
         Map<String, Object> event = Output.ordered("ts", time(seconds), "source", source, "type", type);
         event.putAll(Output.ordered(fields));
-        stream.add(new Event(event));
+        evidence.add("", new Event(event));
     }
 
     private Result judge(String objective) {
         add(10, "kill-node", "fault", "node", 2, "mode", "kill");
         add(70, "kill-node", "restored", "node", 2);
         var objectives = List.of(new OutageObjective.Parser().convert(objective));
-        return OutageGate.resultOf(OutageGate.judge(OutageAnalysis.of(stream), objectives, 0));
+        return OutageGate.resultOf(OutageGate.judge(new OutageAnalysis(evidence).findings, objectives));
     }
 
     @ParameterizedTest
     @CsvSource({"100, true, 1, PASS", "100, true, 20, FAIL", "100, false, 1, INCOMPLETE", "20, true, 0, INCOMPLETE"})
-    void aLoadTestMustSeeTheWholeFault(int seconds, boolean hasSummary, int stallAtReturn, Result expected) {
+    void anOlderLoadTestMustSeeTheWholeFault(int seconds, boolean hasSummary, int stallAtReturn, Result expected) {
+        add(1, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 0);
+        add(13, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 6);
         for (int end = 5; end <= seconds; end += 5) {
             add(
                     end,
@@ -88,7 +91,7 @@ class OutageGateTest {
     @ParameterizedTest
     @CsvSource({"in-sync=10s, 1, FAIL", "in-sync=12s, 1, INCOMPLETE", "in-sync=10s, 2, INCOMPLETE"})
     void aNodeThatNeverRejoinsMissesTheSloOnceAWatcherHasShownThat(String objective, int liveBroker, Result expected) {
-        add(1, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 0);
+        add(1, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 0, "brokers", List.of(1, 2));
         add(21, "watch-isr", "isr", "online", 6, "partitions", 6, "underReplicated", 6, "brokers", List.of(liveBroker));
 
         assertEquals(expected, judge(objective));

@@ -111,7 +111,7 @@ final class OutageOracle {
         Map<Integer, Double> endMsByPartition = new TreeMap<>();
         stalls.stream()
                 .filter(stall -> stall.toMs() - Math.max(stall.fromMs(), fault.startMs) >= NOTICEABLE_STALL_MS)
-                .filter(stall -> stall.fromMs() < fault.restoredMs && isCertainCause(fault, stall))
+                .filter(stall -> stall.fromMs() < fault.restoredMs && isOwn(fault, stall))
                 .forEach(stall ->
                         endMsByPartition.merge(stall.partition(), stall.hasEnded() ? stall.toMs() : NEVER, Math::max));
 
@@ -132,7 +132,7 @@ final class OutageOracle {
 
     private void checkImpact(Fault fault, Outage outage, int partition) {
         List<Stall> certainStalls = writeStalls.stream()
-                .filter(stall -> stall.partition() == partition && isCertainCause(fault, stall))
+                .filter(stall -> stall.partition() == partition && isOwn(fault, stall))
                 .toList();
         Optional<Gap> gap = outage.partitions().stream()
                 .filter(candidate -> candidate.of().partition() == partition && candidate.ms() >= NOTICEABLE_STALL_MS)
@@ -213,6 +213,11 @@ final class OutageOracle {
                 .filter(downtime -> downtime.fromMs <= nextFaultMs(fault.startMs))
                 .mapToDouble(downtime -> Math.min(stall.toMs(), nextFaultMs(downtime.toMs)))
                 .anyMatch(endMs -> endMs - stall.fromMs() >= NOTICEABLE_STALL_MS);
+    }
+
+    /** A stall that begins with the next fault, or later, only has to be attributed to that one. */
+    private boolean isOwn(Fault fault, Stall stall) {
+        return isCertainCause(fault, stall) && stall.fromMs() + NOTICEABLE_STALL_MS <= nextFaultMs(fault.startMs);
     }
 
     private double nextFaultMs(double afterMs) {

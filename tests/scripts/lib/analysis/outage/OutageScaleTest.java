@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.core.events.Event;
 
 /** Tests the outage analysis on large event streams, including its memory use. */
@@ -59,20 +60,20 @@ class OutageScaleTest {
     private static long bytesAllocatedByAnalysis(int faultCount) {
         int durationMs = 50_000;
         int faultIntervalMs = durationMs / faultCount;
-        OutageStream stream = new OutageStream();
+        RunEvidence evidence = new RunEvidence(true);
         for (int sentMs = 0; sentMs < durationMs; sentMs++) {
             if (sentMs % faultIntervalMs == 200) {
-                stream.add(killEvent(sentMs));
+                evidence.add("", killEvent(sentMs));
             }
             if (sentMs % faultIntervalMs == 400) {
-                stream.add(event(sentMs, "restored", Map.of("node", 1)));
+                evidence.add("", event(sentMs, "restored", Map.of("node", 1)));
             }
-            stream.add(ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
+            evidence.add("", ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
         }
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long bytesBefore = threads.getCurrentThreadAllocatedBytes();
-        OutageFindings findings = OutageAnalysis.of(stream);
+        OutageFindings findings = new OutageAnalysis(evidence).findings;
         long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
 
         assertEquals(faultCount, findings.outages().size());
@@ -84,17 +85,17 @@ class OutageScaleTest {
         int recordCount = Integer.parseInt(args[0]);
         int faultMs = recordCount / 2;
 
-        OutageStream stream = new OutageStream();
+        RunEvidence evidence = new RunEvidence(true);
         for (int sentMs = 0; sentMs < recordCount; sentMs++) {
             if (sentMs == faultMs) {
-                stream.add(killEvent(sentMs));
+                evidence.add("", killEvent(sentMs));
             }
             int normalAckMs = sentMs + ACK_LATENCY_MS;
             int ackMs = sentMs < faultMs ? normalAckMs : Math.max(normalAckMs, faultMs + OUTAGE_MS);
-            stream.add(ackEvent(sentMs, ackMs));
+            evidence.add("", ackEvent(sentMs, ackMs));
         }
 
-        OutageFindings findings = OutageAnalysis.of(stream);
+        OutageFindings findings = new OutageAnalysis(evidence).findings;
         Outage outage = findings.outages().get(0);
         System.out.println(outage.worst().ms() + " of " + outage.partitions().size() + " partitions, "
                 + findings.unattributed().size() + " unattributed");

@@ -33,9 +33,8 @@ class OutageWaitsTest extends OutageEvents {
                 List.of(20_100.0, 20_100.0, 17_500.0),
                 seen.outages().stream().map(o -> o.worst().ms()).toList());
         assertEquals(
-                List.of(20_195.0, 20_195.0, 17_595.0),
-                seen.outages().stream().map(o -> o.all().ms()).toList(),
-                "since the acknowledgement before");
+                List.of(20_100.0, 20_100.0, 17_500.0),
+                seen.outages().stream().map(o -> o.all().ms()).toList());
         assertTrue(seen.outages().stream().allMatch(o -> o.worst().ended()));
         assertEquals(
                 (96_000 - 95 - 5) / 1e3, seen.availability().observed().ms() / 1e3, 0.2, "the silence is time as well");
@@ -66,11 +65,10 @@ class OutageWaitsTest extends OutageEvents {
         events.removeIf(e -> e.get("type").equals("ack") && e.get("partition").equals(1));
         for (int sent = 900; sent < 14_000; sent += 500) expired(1, sent, sent + 5000);
         Outage o = only();
-        assertEquals(
-                List.of(true, false), o.partitions().stream().map(Gap::ended).toList());
+        assertEquals(List.of(false), o.partitions().stream().map(Gap::ended).toList());
         assertEquals(
                 "150 - - - - 18855",
-                phases(o.partitions().get(1)),
+                phases(o.worst()),
                 "since its first message, 900, until the producer's last sign, 19905");
         assertNull(o.moments().lastAck());
         noted(o, "Writes were still stalled on 1 of 2 partitions");
@@ -81,8 +79,7 @@ class OutageWaitsTest extends OutageEvents {
         healthy().fault(1050, 2, "kill").flow(0, 1100, 9000, 100);
         events.removeIf(e -> e.get("type").equals("ack") && e.get("partition").equals(1));
         Outage o = stall(1, 900, 9000).only();
-        assertEquals(
-                List.of(true, false), o.partitions().stream().map(Gap::ended).toList());
+        assertEquals(List.of(false), o.partitions().stream().map(Gap::ended).toList());
         assertNull(o.moments().lastAck());
     }
 
@@ -279,10 +276,10 @@ class OutageWaitsTest extends OutageEvents {
             OutageFindings seen = seen();
             Outage o = seen.outages().get(0);
             assertEquals(
-                    List.of(3000.0, 3000.0),
+                    List.of(3500.0, 3000.0),
                     List.of(o.worst().ms(), o.since(o.moments().firstAck())),
                     unseen);
-            assertEquals("- - 700 2200 100 -", phases(o.partitions().get(0)), unseen);
+            assertEquals("- - - - 3500 -", phases(o.worst()), unseen);
             assertEquals(
                     List.of("t-0 4900"),
                     seen.unattributed().stream()
@@ -374,6 +371,7 @@ class OutageWaitsTest extends OutageEvents {
     @Test
     void aMessageOnItsWayAtTheNextFaultWaitsForThatOne() throws Exception {
         healthy().fault(1050, 3, "pause").restored(1500, 3).fault(3001, 2, "kill");
+        flow(0, 1000, 3000, 100).flow(1, 1050, 3000, 100);
         led(5900, 0, 1, 3, 1, 3).led(5900, 1, 1, 4, 1, 3);
         List<Outage> outages = ack(0, 3000, 6000).ack(1, 3100, 6000).seen().outages();
         noted(outages.get(0), "This fault didn't cause an outage. No partition stalled for 200 ms or longer.");
@@ -404,19 +402,12 @@ class OutageWaitsTest extends OutageEvents {
         assertEquals(15_000.0, seen.outages().get(0).worst().ms());
     }
 
-    /**
-     * A producer that runs and has nothing to send was not unavailable, and its time is observed; between two producers
-     * nothing is observed.
-     */
     @Test
-    void silenceIsLeftOutOnlyBetweenTwoProducers() throws Exception {
-        flow(0, 0, 10_000, 100).flow(0, 100_000, 110_000, 100);
-        assertEquals(
-                20, seen().availability().observed().ms() / 1e3, 0.3, "nobody says that a producer lived in between");
-        event(0, "resilient-producer", "producer", "state", "start", "producer", "p", "topic", "t")
-                .event(110_000, "resilient-producer", "producer", "state", "end", "producer", "p", "topic", "t");
-        assertEquals(110, seen().availability().observed().ms() / 1e3, 0.3);
-        event(10_000, "resilient-producer", "producer", "state", "end", "producer", "p", "topic", "t");
-        assertEquals(20, seen().availability().observed().ms() / 1e3, 0.3);
+    void aLongTimeInWhichNothingIsSentIsNotObserved() throws Exception {
+        flow(0, 0, 10_000, 100).flow(0, 40_000, 50_000, 100);
+        assertEquals(50, seen().availability().observed().ms() / 1e3, 0.3);
+
+        flow(0, 200_000, 210_000, 100);
+        assertEquals(60, seen().availability().observed().ms() / 1e3, 0.3);
     }
 }

@@ -245,8 +245,6 @@ class OutagesClusterTest {
 
     private static void assertPhasesAddUp(Gap gap) {
         assertEquals(gap.ms(), gap.phases().sum(), 1, gap.toString());
-        assertNotNull(gap.measuredMs(), "the producer measured it too: " + gap);
-        assertEquals(gap.measuredMs(), gap.phases().sum(), TIMESTAMP_TOLERANCE_MS, gap.toString());
     }
 
     /** On a busy machine, the watcher can see a change too late to assign it to the gap of every partition. */
@@ -347,7 +345,7 @@ class OutagesClusterTest {
         assertEquals(130, member.interrupt(), member.text());
 
         GroupOutage cost = outage.consumers().get(0);
-        assertEquals(cost.worst().ms(), cost.worst().phases().sum(), 50, cost.toString());
+        assertPhasesAddUp(OutageConsumersTest.worst(cost));
         Instant committed = cost.moments().committed();
         assertNotNull(committed, cost.toString());
 

@@ -43,9 +43,9 @@ class OutagesTest extends OutageEvents {
                 "this partition's message was sent 50 ms after the fault");
         assertEquals(3800, o.worst().ms());
         assertEquals(
-                "145 - 700 3010 20 -",
+                "50 - 700 3010 20 -",
                 phases(o.all()),
-                "nothing at all was acknowledged from 905 to 4780, when partition 1 was first");
+                "nothing at all was acknowledged from the send at 1000 to 4780, when partition 1 was first");
         assertEquals(List.of(), o.notes());
     }
 
@@ -190,7 +190,7 @@ class OutagesTest extends OutageEvents {
                 List.of(3800.0, 29900.0),
                 outages.stream().map(o -> o.worst().ms()).toList());
         assertEquals(
-                List.of(3875.0, 29800.0),
+                List.of(3780.0, 29800.0),
                 outages.stream().map(o -> o.all().ms()).toList());
         assertEquals(
                 3710.0,
@@ -253,8 +253,8 @@ class OutagesTest extends OutageEvents {
                 .ack(0, 20_000, 20_007)
                 .ack(1, 20_100, 20_107)
                 .seen();
-        assertEquals(7, seen.outages().get(0).worst().ms());
-        noted(seen.outages().get(0), "No writer was sending");
+        assertNull(seen.outages().get(0).worst());
+        noted(seen.outages().get(0), "got few or no records");
         assertNull(seen.outages().get(0).moments().firstAck());
         assertEquals(0, seen.availability().share());
     }
@@ -280,7 +280,7 @@ class OutagesTest extends OutageEvents {
     }
 
     @Test
-    void onePartitionThatDidNotComeBack() throws Exception {
+    void aPartitionThatNeverAcknowledgedAgainLeavesTheStallWithoutALimit() throws Exception {
         Outage o = healthy()
                 .fault(1050, 1, "kill")
                 .ack(0, 1000, 1400)
@@ -288,18 +288,15 @@ class OutagesTest extends OutageEvents {
                 .ack(0, 8000, 8005)
                 .only();
         assertTrue(o.partitions().get(0).ended());
-        assertEquals(
-                "145 - - - - 6955",
-                phases(o.partitions().get(1)),
-                "since its last acknowledgement, 905, until the producer's last sign, 8005");
-        noted(o, "Writes were still stalled on 1 of 2 partitions", "No controller election was observed");
+        assertFalse(o.figure(OutageObjective.Figure.STALL).isBounded());
+        noted(o, "No controller election was observed");
     }
 
     @Test
     void noSignOfAProducer() throws Exception {
         noted(
                 healthy().fault(60_000, 1, "kill").controller(61_000, 2, 8).only(),
-                "No producer events were recorded after this fault");
+                "No writer was sending all the time during this fault");
         events.clear();
         OutageFindings without = fault(1000, 1, "kill").controller(2000, 2, 8).seen();
         noted(
@@ -334,26 +331,18 @@ class OutagesTest extends OutageEvents {
         assertEquals(
                 List.of(3740.0, 6950.0),
                 List.of(o.since(o.moments().led()), o.since(o.moments().inSync())));
-        noted(o, "leader changes come from watch-isr");
     }
 
     @Test
-    void theProducersOwnGapStandsBesideIt() throws Exception {
-        Outage o = controllerKilled()
-                .stall(0, 1000, 4800)
-                .stall(1, 1100, 4780)
-                .stall(-1, 905, 4780)
-                .only();
+    void aStallThatAnOlderProducerReportedCountsOnce() throws Exception {
+        OutageFindings fromSends = controllerKilled().seen();
+
         assertEquals(
-                List.of(3800.0, 3680.0, 3875.0),
-                List.of(
-                        o.partitions().get(0).measuredMs(),
-                        o.partitions().get(1).measuredMs(),
-                        o.all().measuredMs()));
-        events.removeIf(e -> e.get("type").equals("ack")
-                && e.get("ts").equals(time(4780))); // as if only some acknowledgements had become events
-        events.removeIf(e -> e.get("type").equals("stall") && e.get("partition").equals(1));
-        noted(stall(1, 1200, 4781).only(), "The producer itself measured a stall of 3581 ms on t-1");
+                outputLines(fromSends),
+                outputLines(stall(0, 1000, 4800)
+                        .stall(1, 1100, 4780)
+                        .stall(-1, 905, 4780)
+                        .seen()));
     }
 
     // ---- Nodes that are back, and replicas that are alone ----

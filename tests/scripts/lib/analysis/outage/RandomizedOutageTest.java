@@ -4,14 +4,12 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -83,10 +81,7 @@ class RandomizedOutageTest {
         Random random = new Random(seed);
         List<Map<String, Object>> events = random.nextBoolean() ? model.events : degrade(model.events, random);
         OutageFindings findings = OutageEvents.found(events);
-        return checkPhaseSums(findings)
-                .or(() -> checkStoredRecovery(findings))
-                .or(() -> checkOrderIndependence(events, findings, random))
-                .stream()
+        return checkPhaseSums(findings).or(() -> checkOrderIndependence(events, findings, random)).stream()
                 .toList();
     }
 
@@ -132,27 +127,14 @@ class RandomizedOutageTest {
         return Optional.empty();
     }
 
-    /** The HTML report reads stored outage events, and must get the same recovery times from them. */
-    private static Optional<String> checkStoredRecovery(OutageFindings findings) {
-        for (Outage outage : findings.outages()) {
-            Outage.Moments stored =
-                    RecoveryTest.read(RecoveryTest.store(outage)).moments();
-            if (!Objects.equals(stored.firstAck(), outage.moments().firstAck())
-                    || !Objects.equals(stored.lastAck(), outage.moments().lastAck())) {
-                return Optional.of("stored recovery differs: " + stored + " from " + outage);
-            }
-        }
-        return Optional.empty();
-    }
-
     /** The output must not change if the events are interleaved differently or some of them are duplicated. */
     private static Optional<String> checkOrderIndependence(
             List<Map<String, Object>> events, OutageFindings findings, Random random) {
         List<Map<String, Object>> reordered = interleave(events, random);
         events.stream().filter(event -> random.nextInt(3) == 0).forEach(reordered::add);
 
-        List<String> expected = outputLines(findings);
-        List<String> actual = outputLines(OutageEvents.found(reordered));
+        List<String> expected = OutageEvents.outputLines(findings);
+        List<String> actual = OutageEvents.outputLines(OutageEvents.found(reordered));
         if (expected.equals(actual)) {
             return Optional.empty();
         }
@@ -175,15 +157,5 @@ class RandomizedOutageTest {
         List<Object> sources = events.stream().map(event -> event.get("source")).collect(Collectors.toList());
         Collections.shuffle(sources, random);
         return sources.stream().map(source -> bySource.get(source).remove()).collect(Collectors.toList());
-    }
-
-    /** Returns the events and tables that the {@code outages} command would print. */
-    private static List<String> outputLines(OutageFindings findings) {
-        List<String> lines = new ArrayList<>();
-        findings.emitTo((type, fields) -> lines.add(type + Arrays.asList(fields)));
-
-        String tables = new OutageTable(findings, OutageTable.Gaps.ALL_PARTITIONS).text();
-        lines.addAll(tables.lines().toList());
-        return lines;
     }
 }

@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import scripts.lib.core.events.Event;
 
 /** Checks the recovery times of partitions that stall more than once. All expected times count from the fault. */
 class RecoveryTest extends OutageEvents {
@@ -27,19 +24,6 @@ class RecoveryTest extends OutageEvents {
         assertEquals(
                 Arrays.asList(firstAckMs, lastAckMs),
                 Arrays.asList(outage.since(moments.firstAck()), outage.since(moments.lastAck())));
-    }
-
-    /** Returns the fields of the outage's event. */
-    static Map<String, Object> store(Outage outage) {
-        Map<String, Object> fields = new LinkedHashMap<>(outage.fields().asMap());
-        fields.put(
-                "partitions",
-                outage.partitions().stream().map(gap -> gap.fields().asMap()).toList());
-        return fields;
-    }
-
-    static Outage read(Map<String, Object> fields) {
-        return Outage.of(new Event(fields));
     }
 
     @Test
@@ -74,11 +58,11 @@ class RecoveryTest extends OutageEvents {
     }
 
     @Test
-    void stallAfterWritesResumedDelaysOnlyTheLastAck() throws Exception {
+    void stallAfterWritesResumedDoesNotExtendTheOutage() throws Exception {
         killNode().ack(0, 1010, 5300).ack(1, 1020, 5400);
         ack(0, 5500, 15_000).ack(1, 5600, 15_100);
 
-        assertRecovery(4300.0, 14_100.0, only());
+        assertRecovery(4300.0, 4400.0, only());
         assertTrue(only().isWorstALaterWait());
     }
 
@@ -115,14 +99,5 @@ class RecoveryTest extends OutageEvents {
         ack(0, 7010, 9100).ack(1, 7020, 9200);
 
         assertRecovery(8100.0, 8200.0, only());
-    }
-
-    @Test
-    void storedRecoveryThatContradictsItsGapsIsCorrected() throws Exception {
-        stallBrieflyAndThenUntilFailover();
-        Map<String, Object> stored = store(only());
-        stored.putAll(Map.of("firstAckMs", 300.0, "lastAckMs", 400.0));
-
-        assertRecovery(4100.0, 4200.0, read(stored));
     }
 }

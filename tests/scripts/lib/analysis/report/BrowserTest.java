@@ -286,7 +286,7 @@ class BrowserTest {
     @Test
     void onAPhoneTheBarsOfAllFaultsHaveOneScale() throws Exception {
         PlantedRun run = new PlantedRun().fault(10, 1, "kill").fault(40, 2, "kill");
-        run.outage(10, 1, "kill", "leadMs", 8_000, "ackMs", 2_000).outage(40, 2, "kill", "leadMs", 2_000);
+        run.led(1, 0, 1, 1, 1, 2, 3).led(18, 0, 2, 2, 2, 3).writesWithStalls(50, 10, 10, 40, 2);
         show(report("bars", run.lines()), 390, false);
         assertEquals(
                 List.of("80", "20", "20"),

@@ -43,7 +43,7 @@ class CheckResultsTest {
 
         assertHeadline(
                 Severity.PASS,
-                "Nothing was lost. A client deleted 30 of 100 acknowledged records.",
+                "Nothing was lost. A client deleted 30 of 100 acknowledged records. The check covered a.",
                 "70 of 100 records found in a (a client deleted 30)");
     }
 
@@ -194,7 +194,7 @@ class CheckResultsTest {
 
         assertHeadline(
                 Severity.PASS,
-                "Nothing was lost. All 1,000 acknowledged records are in the log.",
+                "Nothing was lost. All 1,000 acknowledged records are in the log. The check covered a and b.",
                 "1,000 of 1,000 records found in a and b");
     }
 
@@ -206,7 +206,7 @@ class CheckResultsTest {
 
         assertHeadline(
                 Severity.PASS,
-                "Nothing was lost. All 15 acknowledged records are in the log.",
+                "Nothing was lost. All 15 acknowledged records are in the log. The check covered t.",
                 "15 of 15 records found in t");
     }
 

@@ -4,237 +4,164 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.analysis.outage.Outage;
+import scripts.lib.analysis.report.InventedProcess.Line;
 import scripts.lib.core.cli.Output;
+import scripts.lib.core.events.Event;
 
-/** Invents the event files of a user's pipeline, in which each fault stalls the only partition for a known time. */
+/** Invents the event files of a user's pipeline whose truth is known. Three out of four withhold some evidence. */
 final class InventedPipeline {
-    static final double CATCH_UP_SECONDS = 12;
-    static final double SEND_INTERVAL_SECONDS = 0.1;
-
-    private static final Instant START = Instant.parse("2027-01-05T00:00:00Z");
-    private static final double LATENCY_SECONDS = 0.005;
-    private static final double LATE_LOOK_SECONDS = 25;
-
-    enum Writer {
-        PRODUCER,
-        PERF,
-        PERF_WITHOUT_STALLS
-    }
-
-    enum Watcher {
+    /** What happens to the events after they were recorded, or while they are. */
+    enum Mishap {
         NONE,
-        THROUGHOUT,
-        LOOKS_LATE
+        LOST_START,
+        LOST_END,
+        LOST_LINES,
+        SHIFTED_CLOCK
     }
 
-    record Fault(double at, double stallSeconds) {
-        double end() {
-            return at + stallSeconds;
-        }
-    }
-
-    final List<Fault> faults = new ArrayList<>();
-    final List<Writer> writers = new ArrayList<>();
-    final Watcher watcher;
-
-    /** The sum of the load tests' rates. */
-    double loadRate;
+    final InventedCluster cluster;
+    final boolean isComplete;
+    final List<InventedWriter> writers = new ArrayList<>();
+    final Mishap mishap;
 
     private final Random random;
-    private final double seconds;
-    private final List<List<String>> files = new ArrayList<>();
+    private final List<InventedProcess> processes = new ArrayList<>();
+    private final List<String> description = new ArrayList<>();
+    private final List<List<Line>> files = new ArrayList<>();
+    private final boolean isShared;
+    private final int shiftedProcess;
 
-    InventedPipeline(long seed) throws IOException {
+    InventedPipeline(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
-        for (int count = random.nextInt(4); count > 0; count--) {
-            writers.add(Writer.values()[random.nextInt(Writer.values().length)]);
-        }
-        watcher = Watcher.values()[random.nextInt(Watcher.values().length)];
+        cluster = new InventedCluster(random);
+        isComplete = seed % 4 == 0;
+        mishap = isComplete || random.nextBoolean() ? Mishap.NONE : anyOf(Mishap.values());
+        isShared = random.nextBoolean();
 
-        // A producer has an event for each record, so only load tests run for a day.
-        int length = List.of(60, 240, 7_200, 86_400).get(random.nextInt(writers.contains(Writer.PRODUCER) ? 2 : 4));
-        seconds = length;
-        int count = length == 60 ? 1 : 1 + random.nextInt(3);
-        for (int i = 0; i < count; i++) {
-            faults.add(new Fault(
-                    i * length / count + (length > 7_200 ? 41 : 11) + random.nextInt(10) + 0.25,
-                    1 + random.nextInt(80) / 10.0));
-        }
+        // No analysis can find a wrong clock without a second view of the same event. In one file, that is the order of
+        // the lines. Separate files need the stalls, and the ports that watch-isr checks.
+        boolean needsPorts = mishap == Mishap.SHIFTED_CLOCK && !isShared;
+        boolean isCovered = isComplete || mishap == Mishap.SHIFTED_CLOCK;
+        int writerCount = isCovered ? 1 + random.nextInt(2) : random.nextInt(3);
+        int watcherCount = isCovered ? 1 + random.nextInt(2) : random.nextInt(3);
+        shiftedProcess = mishap == Mishap.SHIFTED_CLOCK ? random.nextInt(1 + writerCount + watcherCount) : -1;
 
-        addFaults();
-        addWatcher();
-        for (Writer writer : writers) {
-            files.add(new ArrayList<>());
-            if (writer == Writer.PRODUCER) {
-                addProducer();
-            } else {
-                addLoadTest(writer == Writer.PERF);
-            }
+        addFaults(start("kill-node", ""));
+        for (int i = 0; i < writerCount; i++) {
+            var kind = isCovered ? InventedWriter.Kind.STEADY : anyOf(InventedWriter.Kind.values());
+            writers.add(new InventedWriter(kind, cluster, start(anyOf("perf", "resilient-producer"), kind), random));
         }
+        for (int i = 0; i < watcherCount; i++) {
+            var kind =
+                    isComplete || needsPorts ? InventedWatcher.Kind.THROUGHOUT : anyOf(InventedWatcher.Kind.values());
+            String source = needsPorts ? "watch-isr" : anyOf("watch-isr", "watch-leaders");
+            new InventedWatcher(kind, cluster, start(source, kind), random);
+        }
+        arrangeFiles();
     }
 
-    private static String time(double seconds) {
-        return START.plusNanos(Math.round(seconds * 1e6) * 1000).toString();
+    @SafeVarargs
+    private <T> T anyOf(T... choices) {
+        return choices[random.nextInt(choices.length)];
     }
 
-    private void emit(double at, String source, String type, Object... fields) throws IOException {
-        Map<String, Object> event = new LinkedHashMap<>(Output.ordered("ts", time(at), "source", source, "type", type));
-        event.putAll(Output.ordered(fields));
-        files.get(files.size() - 1).add(JSON.std.asString(event));
+    private InventedProcess start(String source, Object kind) {
+        double clockError = processes.size() == shiftedProcess ? anyOf(-1, 1) * random.nextDouble(5, 30) : 0;
+        description.add(source + " " + kind + (clockError == 0 ? "" : " with a clock error of " + clockError));
+        processes.add(new InventedProcess(source, "p" + processes.size(), clockError));
+        return processes.getLast();
     }
 
-    private void addFaults() throws IOException {
-        files.add(new ArrayList<>());
-        for (Fault fault : faults) {
-            emit(fault.at, "kill-node", "fault", "node", 3, "mode", "kill", "at", time(fault.at));
-            emit(fault.at + 10, "kill-node", "restored", "node", 3, "at", time(fault.at + 10));
-        }
-    }
+    private void addFaults(InventedProcess process) {
+        for (InventedCluster.Fault fault : cluster.faults) {
+            var fields = Output.ordered("node", fault.node(), "mode", "kill", "confirmed", true);
+            fields.putAll(
+                    Output.ordered("at", process.clockAt(fault.at()).toString(), "wasController", fault.elected() > 0));
+            process.emit(fault.at() + 0.03, "fault", fields);
 
-    private void addWatcher() throws IOException {
-        files.add(new ArrayList<>());
-        if (watcher == Watcher.NONE) {
-            return;
-        }
-
-        startWatching(0);
-        for (Fault fault : faults) {
-            emitIsr(fault.end(), List.of(1, 2));
-            if (watcher == Watcher.THROUGHOUT) {
-                emitIsr(fault.at + CATCH_UP_SECONDS, List.of(1, 2, 3));
-            } else {
-                startWatching(fault.at + LATE_LOOK_SECONDS);
-            }
+            double restored = fault.at() + fault.restored();
+            process.emit(
+                    restored,
+                    "restored",
+                    Output.ordered(
+                            "node",
+                            fault.node(),
+                            "at",
+                            process.clockAt(restored).toString()));
         }
     }
 
-    private void startWatching(double at) throws IOException {
-        emit(at, "watch-isr", "controller", "controller", 1, "epoch", 1);
-        emitIsr(at + 0.01, List.of(1, 2, 3));
+    /** The commands append to one file, or each has its own. */
+    private void arrangeFiles() {
+        description.add(isShared ? "one file" : "separate files");
+        if (isShared) {
+            files.add(processes.stream()
+                    .flatMap(process -> process.lines.stream())
+                    .sorted(Comparator.comparingDouble(Line::at))
+                    .collect(Collectors.toCollection(ArrayList::new)));
+        } else {
+            processes.forEach(process -> files.add(new ArrayList<>(process.lines)));
+            Collections.shuffle(files, random);
+        }
+
+        List<Line> lines = files.get(random.nextInt(files.size()));
+        double from = random.nextDouble(cluster.seconds);
+        double until = from + random.nextDouble(1, 30);
+        lines.removeIf(line -> switch (mishap) {
+            case LOST_START -> line.at() < from;
+            case LOST_END -> line.at() > from;
+            case LOST_LINES -> line.at() > from && line.at() < until;
+            case NONE, SHIFTED_CLOCK -> false;
+        });
+        description.add(mishap + " at " + from);
     }
 
-    private void emitIsr(double at, List<Integer> brokers) throws IOException {
-        emit(
-                at,
-                "watch-isr",
-                "isr",
-                "online",
-                1,
-                "partitions",
-                1,
-                "underReplicated",
-                3 - brokers.size(),
-                "inSync",
-                brokers.size(),
-                "replicas",
-                3,
-                "brokers",
-                brokers);
-    }
-
-    private double acknowledgedAt(double sent) {
-        return faults.stream()
-                .filter(fault -> sent >= fault.at && sent < fault.end())
-                .mapToDouble(Fault::end)
+    /** The lines of a fault may be lost, so the outages needn't have the faults' numbers. */
+    InventedCluster.Fault faultOf(Outage outage) {
+        return cluster.faults.stream()
+                .filter(fault -> processes
+                        .getFirst()
+                        .clockAt(fault.at())
+                        .equals(outage.fault().applied()))
                 .findFirst()
-                .orElse(sent + LATENCY_SECONDS);
+                .orElseThrow();
     }
 
-    private void addProducer() throws IOException {
-        String name = "p" + files.size();
-        emit(0, "resilient-producer", "producer", "state", "start", "producer", name, "topic", "t");
-        for (int seq = 1; seq * SEND_INTERVAL_SECONDS < seconds; seq++) {
-            double sent = seq * SEND_INTERVAL_SECONDS;
-            double at = acknowledgedAt(sent);
-            emit(
-                    at,
-                    "resilient-producer",
-                    "ack",
-                    "seq",
-                    seq,
-                    "topic",
-                    "t",
-                    "partition",
-                    0,
-                    "latencyUs",
-                    Math.round((at - sent) * 1e6),
-                    "producer",
-                    name);
+    RunEvidence evidence() {
+        RunEvidence evidence = new RunEvidence(true);
+        for (int i = 0; i < files.size(); i++) {
+            for (Line line : files.get(i)) {
+                evidence.add(i, new Event(line.event()));
+            }
         }
-        emit(seconds, "resilient-producer", "producer", "state", "end", "producer", name, "topic", "t");
+        return evidence;
     }
 
-    private void addLoadTest(boolean recordsStalls) throws IOException {
-        int rate = 100 * (1 + random.nextInt(5));
-        loadRate += rate;
-        String run = "load" + files.size();
-        double interval = seconds > 7_200 ? 30 : 5;
-
-        double backlog = 0;
-        for (double from = 0; from < seconds; from += interval) {
-            double to = from + interval;
-            double maxMs = LATENCY_SECONDS * 1e3;
-            double records = rate * interval + backlog;
-            backlog = 0;
-            for (Fault fault : faults) {
-                backlog += fault.at < to && fault.end() > to ? rate * (to - fault.at) : 0;
-                maxMs = fault.end() > from && fault.end() <= to ? fault.stallSeconds * 1e3 : maxMs;
-            }
-
-            long count = Math.round(records - backlog);
-            List<Object> fields = new ArrayList<>(List.of("records", count, "recordsPerSec", count / interval));
-            fields.addAll(List.of("avgMs", count == 0 ? 0 : 5, "maxMs", count == 0 ? 0 : maxMs));
-            if (recordsStalls) {
-                fields.addAll(List.of("run", run, "ms", interval * 1e3, "recordsStalls", true));
-            }
-            emit(to, "perf", "perf-window", fields.toArray());
-        }
-
-        emit(seconds, "perf", "perf-summary", "records", Math.round(rate * seconds), "recordsPerSec", rate, "run", run);
-
-        for (Fault fault : recordsStalls ? faults : List.<Fault>of()) {
-            for (int partition : List.of(-1, 0)) {
-                emit(
-                        fault.end(),
-                        "perf",
-                        "stall",
-                        "topic",
-                        "t",
-                        "partition",
-                        partition,
-                        "from",
-                        time(fault.at),
-                        "ms",
-                        Math.round(fault.stallSeconds * 1e3),
-                        "ended",
-                        true,
-                        "run",
-                        run);
-            }
-        }
-    }
-
-    /** Writes the files in a random order, either separately or joined, and returns their names. */
+    /** Returns the names of the files. */
     List<String> writeTo(Path directory) throws IOException {
-        List<List<String>> shuffled = new ArrayList<>(files);
-        shuffled.removeIf(List::isEmpty);
-        Collections.shuffle(shuffled, random);
-        List<List<String>> contents = random.nextBoolean()
-                ? shuffled
-                : List.of(shuffled.stream().flatMap(List::stream).toList());
-
         List<String> names = new ArrayList<>();
-        for (List<String> lines : contents) {
+        for (List<Line> file : files) {
+            List<String> lines = new ArrayList<>();
+            for (Line line : file) {
+                lines.add(JSON.std.asString(line.event()));
+            }
             names.add(Files.write(directory.resolve(names.size() + ".jsonl"), lines)
                     .toString());
         }
         return names;
+    }
+
+    @Override
+    public String toString() {
+        return String.join("; ", description) + "; "
+                + cluster.faults.stream().map(InventedCluster.Fault::at).toList();
     }
 }

@@ -58,13 +58,13 @@ class PendingResultsTest {
         assertShows(run, UNKNOWN_EFFECT);
 
         writeToAllPartitions(run, 19.4);
-        assertShows(run, "no write stall lasted 1 s or longer");
+        assertHides(run, UNKNOWN_EFFECT);
     }
 
     @Test
     void longestWaitIsProvisionalWhileOtherPartitionsStillWait() throws Exception {
         PlantedRun run = writingLab().fault(19, 1, "kill").stall(0, 19, 23);
-        run.ack(0, 19.1, 23).with("producer", "p1");
+        run.ack(0, 19, 23).with("producer", "p1");
         assertShows(run, "4.0 s so far");
 
         writeToAllPartitions(run, 23.1);

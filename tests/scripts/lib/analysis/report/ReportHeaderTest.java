@@ -70,14 +70,11 @@ class ReportHeaderTest {
 
     @Test
     void reportsDelayOfSlowLink() throws Exception {
-        PlantedRun run =
-                new PlantedRun().boot("fast", "all", 0).ack(1, 11, 11.01).links(12, "slow", 800, "1->2");
-        run.ack(1, 12.1, 14.1).ack(1, 14.2, 14.3).links(15, "up", 0, "1->2").stall(1, 12.1, 14.1);
+        PlantedRun run = new PlantedRun().links(12, "slow", 800, "1->2").links(15, "up", 0, "1->2");
+        run.writesWithStalls(20, 12.1, 2);
 
         assertContainsInOrder(
-                headerText(run.finishWithChecks(0, 0)),
-                "Writes stalled for up to ",
-                "when links between nodes were slowed by 800 ms");
+                headerText(run), "Writes stalled for up to ", "when links between nodes were slowed by 800 ms");
     }
 
     @Test
@@ -204,9 +201,10 @@ class ReportHeaderTest {
 
     @Test
     void describesPhasesOfEachOutage() throws Exception {
-        PlantedRun run = new PlantedRun().fault(10, 3, "kill").fault(40, 2, "stop");
-        run.outage(10, 3, "kill", "electMs", 1_700, "leadMs", 9_100, "ackMs", 200);
-        run.outage(40, 2, "stop", "quorumMs", 14_500);
+        PlantedRun run = new PlantedRun().controller(1, 3, 1).led(1, 0, 3, 1, 1, 2, 3);
+        run.fault(10, 3, "kill").controller(11.7, 2, 2).led(20.8, 0, 2, 2, 1, 2);
+        run.fault(40, 2, "stop").controller(40.1, -1, -1).restored(54.5, 2);
+        run.controller(54.501, 2, 3).writesWithStalls(90, 10, 11, 40, 14.5);
 
         assertContainsInOrder(
                 headerText(run),
@@ -222,23 +220,25 @@ class ReportHeaderTest {
     void marksOngoingOutage() throws Exception {
         PlantedRun run =
                 new PlantedRun().producer(1, "start", "p").ack(0, 10.1, 10.1).with("producer", "p");
-        run.fault(10, 3, "kill").node(14.1, 3, "refuses");
+        run.fault(10, 3, "kill").node(14.1, 3, "refuses").stall(0, 10.1, 14.1).with("ended", false);
 
         assertContainsInOrder(
                 headerText(run),
                 "Writes stalled for at least 4.0 s when 1 node was down or unresponsive.",
                 "1 kill node 3 at least 4.0 s",
-                "without an acknowledgement so far");
+                "4.0 s and still stalled");
     }
 
     @Test
     void showsWorstFiveOfFortyFaults() throws Exception {
         PlantedRun run = new PlantedRun();
+        double[] stalls = new double[80];
         for (int i = 0; i < 40; i++) {
             run.fault(10 + 5 * i, 1, "kill").with("confirmed", true);
-            run.outage(10 + 5 * i, 1, "kill", "leadMs", i % 8 == 3 ? 3_000 + i : 1_000);
+            stalls[2 * i] = 10 + 5 * i;
+            stalls[2 * i + 1] = i % 8 == 3 ? 3 + i / 1e3 : 1;
         }
-        String header = headerText(run);
+        String header = headerText(run.writesWithStalls(220, stalls));
 
         assertContainsInOrder(
                 header,
@@ -262,19 +262,10 @@ class ReportHeaderTest {
 
     /** A producer doesn't report a stall that its send rate could explain, so shorter stalls can't be ruled out. */
     @Test
-    void givesUpperBoundIfNoStallWasReported() throws Exception {
-        PlantedRun acknowledged = new PlantedRun();
-        for (double at = 1; at < 5.5; at += 0.5) {
-            acknowledged.ack(0, at, at);
-        }
-
-        assertLongestGap("under 1.5 s", acknowledged);
-
-        for (int rate : List.of(1, 10)) {
-            PlantedRun run =
-                    new PlantedRun().experiment("classic", "rate", rate).ack(0, 1, 1);
-            assertLongestGap("under " + (rate == 1 ? 3 : 1) + " s", run);
-        }
+    void comparesAStallAsUnknownIfNoWriterCoveredTheFault() throws Exception {
+        PlantedRun run = new PlantedRun().writesWithStalls(12);
+        assertLongestGap("no stall", run);
+        assertLongestGap("unknown", run.fault(20, 1, "kill"));
     }
 
     @Test
@@ -287,7 +278,7 @@ class ReportHeaderTest {
 
     private void assertLongestGap(String expected, PlantedRun run) throws Exception {
         ReportRun report = run.writeAndRead(directory.resolve("run"));
-        assertContainsInOrder(headerText(report, report), "Longest stall of all partitions: " + expected + " in run");
+        assertContainsInOrder(headerText(report, report), "Longest write stall: " + expected + " in run");
     }
 
     @Test
@@ -296,9 +287,7 @@ class ReportHeaderTest {
         for (int node = 1; node <= 3; node++) {
             run.powerCut(10 + node * 0.1, node);
         }
-        for (int node = 1; node <= 3; node++) {
-            run.outage(10 + node * 0.1, node, "kill", "quorumMs", 7_000);
-        }
+        run.writesWithStalls(20, 10.1, 7);
 
         assertContainsInOrder(
                 headerText(run), "3 nodes lost power, not restored", "1 power cut of nodes 1, 2, 3 7.0 s");

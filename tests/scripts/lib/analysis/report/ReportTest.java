@@ -107,7 +107,7 @@ public class ReportTest {
         assertEquals(List.of(1, -1, 2), map(run.get("controller")).get("node"));
         assertEquals(List.of(3, -1, 4), map(run.get("controller")).get("epoch"));
         assertEquals(List.of(6, 4, 6), map(run.get("isr")).get("inSync"));
-        assertEquals(List.of(List.of(9.85, 15.5)), run.get("gaps"));
+        assertEquals(List.of(List.of(9.85, 15.45)), run.get("gaps"));
         assertEquals(
                 List.of(Map.of("t", 10.0, "node", 1, "mode", "kill", "isRunning", false, "isPowerLoss", false)),
                 run.get("faults"));
@@ -139,7 +139,7 @@ public class ReportTest {
                         "inSync",
                         22.0),
                 o.entrySet().stream()
-                        .filter(e -> !List.of("node", "name", "mode", "notes", "gap", "waitedFrom", "hasReplicas")
+                        .filter(e -> !List.of("node", "name", "mode", "notes", "gap", "ranges", "hasReplicas")
                                 .contains(e.getKey()))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         assertEquals(5600, ((Number) map(o.get("gap")).get("ms")).intValue());
@@ -182,10 +182,9 @@ public class ReportTest {
         assertEquals(0, report(folder.resolve("told")).code());
         Map<?, ?> page = data(folder.resolve("told/report.html")),
                 told = map(list(page.get("outages")).get(0));
-        assertEquals(11.234, told.get("elected"), "as outages says");
-        assertFalse(told.containsKey("inSync"), "which is nothing");
+        assertEquals(own, told, "A stored outage is derived again.");
         assertEquals(o.worst().ms(), map(told.get("gap")).get("ms"));
-        assertEquals(Map.of("availability", 1), page.get("undrawn"));
+        assertEquals(Map.of(), page.get("undrawn"));
         assertEquals(0, page.get("damaged"));
     }
 
@@ -223,7 +222,9 @@ public class ReportTest {
             System.setIn(new ByteArrayInputStream(
                     String.join("\n", shuffled).getBytes(StandardCharsets.UTF_8))); // the last line has no end
             TestCluster.Run made = report("--out", folder.resolve("b.html")).exits(0);
-            assertEquals("Nothing was lost. All 388 acknowledged records are in the log.\n", made.err());
+            assertEquals(
+                    "Nothing was lost. All 388 acknowledged records are in the log. The check covered critical_data.\n",
+                    made.err());
         } finally {
             System.setIn(before);
         }

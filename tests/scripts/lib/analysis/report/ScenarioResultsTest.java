@@ -60,7 +60,7 @@ class ScenarioResultsTest {
         """)
     void aStallNamesEveryNodeThatFailedDuringIt(double at, String mode, String state) throws IOException {
         PlantedRun run = new PlantedRun().fault(10, 3, "kill").fault(at, 2, mode);
-        run.outage(10, 3, "kill", "leadMs", 9_000);
+        run.writesWithStalls(30, 10, 9);
 
         assertEquals(state, run.toLiveRun().incidents().get(0).state());
     }

@@ -2,12 +2,15 @@ package scripts.lib.core.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -19,40 +22,59 @@ class EventFileTest {
     Path directory;
 
     @Test
-    void longLinesOfTwoWritersDoNotMix() throws Exception {
+    void longLinesOfTwoWritersDoNotMixAndAreNumbered() throws Exception {
         Path file = directory.resolve("events");
-        String first = "a".repeat(50_000);
-        String second = "b".repeat(50_000);
 
-        TestCluster.concurrently(() -> append(file, first), () -> append(file, second));
+        TestCluster.concurrently(() -> append(file, "a".repeat(50_000)), () -> append(file, "b".repeat(50_000)));
 
-        List<String> lines = Files.readAllLines(file);
-        assertEquals(
-                List.of(200, 200), List.of(Collections.frequency(lines, first), Collections.frequency(lines, second)));
+        Map<List<Object>, List<Object>> numbers = new HashMap<>();
+        for (String line : Files.readString(file).strip().split("\n+")) {
+            Map<String, Object> event = JSON.std.mapFrom(line);
+            numbers.computeIfAbsent(List.of(event.get("process"), event.get("text")), _ -> new ArrayList<>())
+                    .add(event.get("line"));
+        }
+        List<Integer> expected = IntStream.rangeClosed(1, 200).boxed().toList();
+        assertEquals(List.of(expected, expected), List.copyOf(numbers.values()));
     }
 
-    private static void append(Path file, String line) throws IOException {
+    private static void append(Path file, String text) throws IOException {
         EventFile events = new EventFile();
         for (int i = 0; i < 200; i++) {
-            events.appendLine(file.toFile(), line);
+            events.append(file.toFile(), event(text));
         }
         events.release();
+    }
+
+    private static String event(String text) {
+        return "{\"text\":\"" + text + "\"}";
+    }
+
+    @Test
+    void anEventAfterHalfALineStartsANewOne() throws Exception {
+        Path file = Files.writeString(directory.resolve("events"), "{\"half");
+
+        append(file, "whole");
+
+        List<String> lines = Files.readAllLines(file);
+        assertEquals(List.of("{\"half", 201), List.of(lines.getFirst(), lines.size()));
+        assertEquals("whole", JSON.std.mapFrom(lines.get(1)).get("text"));
     }
 
     @Test
     void aRotatedFileIsCreatedAgain() throws Exception {
         Path file = directory.resolve("events");
         EventFile events = new EventFile();
-        events.appendLine(file.toFile(), "before");
+        events.append(file.toFile(), event("before"));
         Files.move(file, directory.resolve("rotated"));
 
         TestCluster.await("a new file", () -> {
-            events.appendLine(file.toFile(), "after");
+            events.append(file.toFile(), event("after"));
             return Files.exists(file);
         });
-
         events.release();
-        assertEquals("after\n", Files.readString(file));
+
+        assertEquals(1, Files.readAllLines(file).size());
+        assertEquals("after", JSON.std.mapFrom(Files.readString(file)).get("text"));
     }
 
     @Test

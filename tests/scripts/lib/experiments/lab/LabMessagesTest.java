@@ -35,10 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.Lab;
+import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
-import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeDetail;
@@ -115,7 +115,7 @@ class LabMessagesTest {
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe(?!Detail)|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
         String packages = ".*/lib/\\w+/(lab|engine|model|timeline|outage|report|workload|runtime|node"
-                + "|mystery|delivery|transactions)/\\w+\\.java";
+                + "|events|mystery|delivery|transactions)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();
@@ -459,10 +459,11 @@ class LabMessagesTest {
 
     @Test
     void theTablesOfOutages() throws Exception {
-        OutageStream stream = new OutageStream();
+        RunEvidence evidence = new RunEvidence(true);
         byte[] events = String.join("\n", PlantedRun.controllerKilled().lines()).getBytes(UTF_8);
-        new EventReader(stream::add, damage -> fail(damage.toString())).readAll(new ByteArrayInputStream(events));
-        OutageFindings seen = OutageAnalysis.of(stream);
+        new EventReader(event -> evidence.add("", event), damage -> fail(damage.toString()))
+                .readAll(new ByteArrayInputStream(events));
+        OutageFindings seen = new OutageAnalysis(evidence).findings;
         String en = new OutageTable(seen, OutageTable.Gaps.LONGEST, EN).markdown(),
                 ru = new OutageTable(seen, OutageTable.Gaps.LONGEST, RU).markdown();
         assertTrue(
@@ -472,8 +473,8 @@ class LabMessagesTest {
                         && en.contains("| 1 | kill node 1 | 12:00:10.000 | 2 epoch 4, +2.00 s |"),
                 en);
         assertTrue(
-                en.contains("| # | gap | before the fault | election | leader and ISR | first acknowledgement | sum |"
-                        + " producer's |\n"),
+                en.contains(
+                        "| # | gap | before the fault | election | leader and ISR | first acknowledgement | sum |\n"),
                 "all in seconds, and no column without a value: " + en);
         assertTrue(
                 ru.startsWith("| # | \u043e\u0442\u043a\u0430\u0437 | \u0432\u0440\u0435\u043c\u044f |"

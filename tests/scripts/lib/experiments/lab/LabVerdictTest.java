@@ -43,6 +43,7 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.experiments.engine.Engine;
 import scripts.lib.experiments.engine.Experiment;
 import scripts.lib.experiments.engine.LabAlarm;
@@ -55,7 +56,6 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
 import scripts.lib.options.checks.JUnitOption;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** Tests how the lab combines its checks into one verdict. No check may hide the result of another. */
@@ -84,7 +84,7 @@ class LabVerdictTest {
         rig = new Rig(cluster, null, null, journal, new LabAlarm());
         checks = new LabChecks(rig, new LabFolder(directory, LabRun.FILES), verdict, null, null);
 
-        var gap = new Gaps.Gap(-1, GAP_START, Duration.ofMillis(4250));
+        var gap = new Stall(-1, GAP_START, Duration.ofMillis(4250), true);
         verdict.sent = new SendSummary(10, 10, 0, 0, 0, 0, Map.of(-1, gap));
     }
 
@@ -437,8 +437,8 @@ class LabVerdictTest {
     /** If one leader is isolated, the other partitions keep working, so the topic's stall understates the impact. */
     @Test
     void reportsLongestPartitionStallSeparately() {
-        var topicGap = new Gaps.Gap(-1, GAP_START, Duration.ofMillis(4140));
-        var partitionGap = new Gaps.Gap(3, GAP_START, Duration.ofMillis(70_190));
+        var topicGap = new Stall(-1, GAP_START, Duration.ofMillis(4140), true);
+        var partitionGap = new Stall(3, GAP_START, Duration.ofMillis(70_190), true);
         verdict.sent = new SendSummary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
 
         assertEquals(

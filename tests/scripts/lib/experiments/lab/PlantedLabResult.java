@@ -19,10 +19,10 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.ScenarioFailure;
-import scripts.lib.steps.resilientproducer.Gaps;
 import scripts.lib.steps.resilientproducer.SendSummary;
 
 /** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
@@ -45,9 +45,10 @@ public final class PlantedLabResult {
     /** Returns the verdict of a run whose producer has stopped but whose checks haven't started. */
     static LabVerdict uncheckedVerdict(int acknowledged) {
         Instant gapStart = Instant.parse("2026-12-21T08:00:00Z");
-        Gaps.Gap gap = new Gaps.Gap(-1, gapStart, Duration.ofMillis(11_250));
+        Stall gap = new Stall(-1, gapStart, Duration.ofMillis(11_250), true);
 
         LabVerdict verdict = new LabVerdict();
+        verdict.scenarioName = "classic";
         verdict.sent = new SendSummary(acknowledged, acknowledged, 0, 0, 0, 0, Map.of(-1, gap));
         return verdict;
     }

@@ -16,7 +16,7 @@ import scripts.lib.checks.delivery.ProducerLedger;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.steps.resilientproducer.Gaps;
+import scripts.lib.core.writes.Stall;
 import scripts.lib.steps.resilientproducer.SendSummary;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -179,8 +179,8 @@ class MatrixTableTest {
             0,
             0,
             Map.of(
-                    0, new Gaps.Gap(0, Instant.EPOCH, Duration.ofMillis(5400)),
-                    -1, new Gaps.Gap(-1, Instant.EPOCH, Duration.ofMillis(20))));
+                    0, new Stall(0, Instant.EPOCH, Duration.ofMillis(5400), true),
+                    -1, new Stall(-1, Instant.EPOCH, Duration.ofMillis(20), true)));
 
     /** Returns a run of ten acknowledged records, with these in the log, which was read up to an offset. */
     private static MatrixRun checked(MatrixCell cell, int number, long readTo, Integer... inTheLog) {

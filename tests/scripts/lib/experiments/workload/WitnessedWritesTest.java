@@ -1,7 +1,6 @@
 package scripts.lib.experiments.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static scripts.lib.experiments.workload.WitnessedWrites.WHOLE_TOPIC;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -15,37 +14,6 @@ class WitnessedWritesTest {
     private static final Instant START = Instant.parse("2026-12-21T08:00:00Z");
 
     private final WitnessedWrites writes = new WitnessedWrites("t");
-
-    /** A record's wait counts from its send time, so a producer that is merely idle has no gap. */
-    @Test
-    void gapCoversOnlyTimeWithRecordInFlight() {
-        writes.accept(ack(0, 100, 5));
-        writes.accept(ack(1, 3000, 10));
-        assertEquals(
-                List.of(5L, 10L, 10L),
-                List.of(gapMs(0), gapMs(1), gapMs(WHOLE_TOPIC)),
-                "the producer was idle between the two records");
-
-        writes.accept(ack(0, 8000, 6000));
-        assertEquals(
-                List.of(6000L, 5000L),
-                List.of(gapMs(0), gapMs(WHOLE_TOPIC)),
-                "the acknowledgement from partition 1 shortens the topic's gap");
-        assertEquals(6, writes.acknowledged());
-    }
-
-    /** A later acknowledgement extends the same gap, so an interim value never exceeds the final one. */
-    @Test
-    void unacknowledgedSendCountsTowardsGap() {
-        writes.accept(producerStart("all"));
-        writes.accept(ack(0, 100, 5));
-
-        writes.accept(sendError("all", 0, 30_000, 29_000));
-        assertEquals(List.of(29_000L, 29_000L), List.of(gapMs(0), gapMs(WHOLE_TOPIC)));
-
-        writes.accept(ack(0, 31_000, 30_000));
-        assertEquals(List.of(30_000L, 30_000L), List.of(gapMs(0), gapMs(WHOLE_TOPIC)));
-    }
 
     @Test
     void countsOnlyWritesSentAfterFault() {
@@ -61,6 +29,7 @@ class WitnessedWritesTest {
 
         writes.accept(ackAt(Instant.now(), 1, 0));
         assertEquals(1, writes.countWrittenSince(faultNanos, writes.partitions()));
+        assertEquals(10, writes.acknowledged());
     }
 
     @Test
@@ -79,10 +48,6 @@ class WitnessedWritesTest {
                 List.of(writes.partitions(), writes.errors()),
                 "the first producer still uses acks=0");
         assertEquals("acks=0, not idempotent (x 1)", writes.settings().get(0).toString());
-    }
-
-    private long gapMs(int partition) {
-        return writes.longestGaps().get(partition).length().toMillis();
     }
 
     private static Map<String, Object> producerStart(String acks) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Output;
 import scripts.lib.core.events.Event;
 
 class FaultTimelineTest {
@@ -52,11 +53,11 @@ class FaultTimelineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"hooks, true, 2", "hooks, false, 1", "embedded, false, 2"})
-    void aKillOfARunningNodeCountsAlthoughNoEventShowsTheRestart(String runtime, boolean isConfirmed, int expected) {
+    @CsvSource({"hooks, true, 2", "hooks, false, 1", "embedded, , 2", "embedded, false, 1"})
+    void aKillOfARunningNodeCountsAlthoughNoEventShowsTheRestart(String runtime, Boolean isConfirmed, int expected) {
         add(10, "fault", 1, "kill");
         String time = Instant.ofEpochSecond(20).toString();
-        timeline.accept(new Event(Map.of(
+        timeline.accept(new Event(Output.ordered(
                 "ts", time, "type", "fault", "node", 1, "mode", "kill", "runtime", runtime, "confirmed", isConfirmed)));
 
         assertEquals(expected, timeline.nodeFaults().size());

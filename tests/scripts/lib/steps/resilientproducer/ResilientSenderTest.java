@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -44,6 +46,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OutputQueue;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.observer.StallDiagnosis;
+import scripts.lib.core.writes.Coverage;
+import scripts.lib.core.writes.Stall;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -115,18 +119,36 @@ class ResilientSenderTest {
     void printsOneLineForAStallAndOneForItsEnd() throws Exception {
         SendReport report = report();
 
-        report.onStall(new Stall(Stall.Phase.ONGOING, Duration.ofMillis(2_100), Duration.ZERO, List.of(1)));
+        report.onCoverage(stalled(2_100, false, 1), 3);
         TestCluster.await("the notice", () -> err.toString().contains("health"));
-        report.onStall(new Stall(Stall.Phase.ONGOING, Duration.ofMillis(2_600), Duration.ZERO, List.of(1, 2)));
-        report.onStall(new Stall(Stall.Phase.ENDED, Duration.ofMillis(3_300), Duration.ofMillis(2_920), List.of(1, 2)));
+        report.onCoverage(stalled(2_600, false, 1, 2), 3);
+        report.onCoverage(stalled(3_300, true, 1, 2), 3);
 
         assertEquals(
                 List.of(
                         "Writes stalled: partition 1 of t acknowledged no record for at least 2.10 s, starting at TIME."
                                 + " No cause was found. Run './jbang health' to check the cluster.",
-                        "The stall has ended. The longest wait was 3.30 s. It affected partitions 1, 2 of t. The"
-                                + " summary excludes the 2.92 s before the producer's first acknowledgement."),
+                        "The stall has ended. The longest wait was 3.30 s. It affected partitions 1, 2 of t."),
                 notices().lines().toList());
+    }
+
+    /** Returns an interval in which these partitions have stalled since the same time. */
+    private static Coverage stalled(long ms, boolean hasEnded, Integer... partitions) {
+        Instant from = Instant.parse("2027-01-05T00:00:00Z");
+        Duration length = Duration.ofMillis(ms);
+        List<Stall> stalls = Stream.of(partitions)
+                .map(partition -> new Stall(partition, from, length, hasEnded))
+                .toList();
+        return new Coverage(
+                1,
+                false,
+                from,
+                length,
+                length,
+                List.of(),
+                hasEnded ? stalls : List.of(),
+                0,
+                hasEnded ? List.of() : stalls);
     }
 
     @Test
@@ -176,11 +198,11 @@ class ResilientSenderTest {
     void namesTheCauseOfAStall() throws Exception {
         brokers.isr = List.of(1);
 
-        report().onStall(new Stall(Stall.Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0, 2)));
+        report().onCoverage(stalled(2_100, false, 0, 2), 3);
 
         TestCluster.await("the notice", () -> err.toString().endsWith("\n"));
         assertEquals(
-                "Writes stalled: partitions 0, 2 of t acknowledged no record for at least 2.00 s, starting at TIME."
+                "Writes stalled: partitions 0, 2 of t acknowledged no record for at least 2.10 s, starting at TIME."
                         + " t-0, t-1, t-2 are under min ISR, which blocks acks=all. The ISR lacks nodes 2, 3.\n",
                 notices());
     }
@@ -188,7 +210,7 @@ class ResilientSenderTest {
     @Tag("slow")
     @Test
     void looksForTheCauseAgainAfterTheBrokerIsFenced() throws Exception {
-        report().onStall(new Stall(Stall.Phase.ONGOING, Duration.ofSeconds(2), Duration.ZERO, List.of(0)));
+        report().onCoverage(stalled(2_100, false, 0), 3);
         TestCluster.await("the notice", () -> err.toString().contains("Writes stalled"));
 
         brokers.isr = List.of(1);
@@ -262,23 +284,6 @@ class ResilientSenderTest {
         assertEquals(
                 0, send(settings, events, new ScriptedProducer(new Response[0])).sent());
         assertEquals(OutputQueue.CAPACITY, written.get());
-    }
-
-    @Test
-    void aPauseForTheReaderIsAGapOnlyIfARecordWasWaiting() {
-        var gaps = new Gaps();
-        gaps.sent(0, 1_000);
-        gaps.acknowledged(0, 2_000);
-
-        gaps.resumed(60_000_000);
-        gaps.sent(0, 60_000_000);
-        assertEquals(
-                Duration.ofMillis(1), gaps.acknowledged(0, 60_001_000).get(0).length());
-
-        gaps.sent(0, 60_001_000);
-        gaps.resumed(90_000_000);
-        assertEquals(
-                Duration.ofSeconds(30), gaps.acknowledged(0, 90_001_000).get(0).length());
     }
 
     @Test

@@ -1,0 +1,137 @@
+package scripts.lib.analysis.events;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.clients.group.GroupEvent;
+import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.LinkState;
+
+/** An event with typed fields. All times are microseconds since 1970. See docs/reference/events.md. */
+public sealed interface RunEvent {
+    /** Stands for a time or a number that the event doesn't give. It is lower than any other. */
+    long UNKNOWN = Long.MIN_VALUE;
+
+    /** @param writer empty if no coverage includes the send, as in the events of earlier releases */
+    record Send(String source, String writer, String producer, TopicPartition partition, long sent, long at) {}
+
+    record Ack(Send send, long records, long seq, long offset) implements RunEvent {}
+
+    /** @param send empty if an earlier release didn't record the partition */
+    record SendError(long at, Optional<Send> send, String description) implements RunEvent {}
+
+    record Producer(long at, String name, boolean isStart, String acks) implements RunEvent {}
+
+    /** @param writer empty in the events of earlier releases */
+    record Stall(String writer, TopicPartition partition, long from, long to, boolean ended) implements RunEvent {}
+
+    /** The first release didn't record whether a stall had ended. */
+    record EarlyStall(Stall stall) implements RunEvent {}
+
+    /** @param acknowledged has three numbers for each span: the partition, and its first and last time */
+    @SuppressWarnings("ArrayRecordComponent") // A long run has millions of spans, which are never compared.
+    record Coverage(
+            Writer writer,
+            long number,
+            boolean isLast,
+            long from,
+            long to,
+            int partitions,
+            long slowest,
+            long stallsSoFar,
+            long[] acknowledged,
+            List<Stall> waiting)
+            implements RunEvent {}
+
+    /** @param run the ID of a load test, or an empty string */
+    record Writer(String name, String topic, String run) {}
+
+    /** @param from equals the end if an earlier release wrote the interval, and it has no records */
+    record LoadWindow(
+            String run, long from, long to, double records, Latency latency, boolean recordsStalls, boolean isWarmup)
+            implements RunEvent {}
+
+    /** The values are in milliseconds. */
+    record Latency(double p50, double p99, double max) {
+        public Latency worse(Latency other) {
+            return new Latency(Math.max(p50, other.p50), Math.max(p99, other.p99), Math.max(max, other.max));
+        }
+    }
+
+    record LoadSummary(long at, String run, long records, boolean isSteady, Map<String, Object> figures)
+            implements RunEvent {}
+
+    /**
+     * When a watcher saw a state.
+     *
+     * @param previousSeen when it had last seen the previous state, or {@link #UNKNOWN}
+     * @param isOlder whether the event comes from a release that didn't record that time
+     */
+    record Look(String source, String process, long at, long previousSeen, boolean isOlder) {}
+
+    /** An event that describes the cluster. */
+    sealed interface Sighting extends RunEvent {
+        Look look();
+
+        default long at() {
+            return look().at();
+        }
+    }
+
+    /** @param isTimed whether the time is that of a request to the controller itself */
+    record Controller(Look look, int node, Long epoch, boolean isTimed) implements Sighting {}
+
+    record Leader(Look look, TopicPartition partition, int node, List<Integer> isr, List<Integer> replicas)
+            implements Sighting {}
+
+    /** @param frozenSince when the metadata stopped updating, or 0 */
+    record Isr(Look look, Replicas replicas, Members members, Set<String> topics, long frozenSince)
+            implements Sighting {}
+
+    /** @param unwritable the partitions that are offline or below their min ISR */
+    record Replicas(int inSync, int all, int partitions, int online, int underReplicated, int unwritable) {}
+
+    /** A set is empty if the event doesn't list those nodes. */
+    record Members(Set<Integer> brokers, Set<Integer> answering, Set<Integer> controllers) {}
+
+    record Node(Look look, List<Integer> ids, String state, String timeouts) implements Sighting {}
+
+    record VoterBack(Look look, int node) implements Sighting {}
+
+    /** A topic was created with these leaders, or a partition has lost its leader. */
+    record SeenLeaders(long at, Map<TopicPartition, Integer> leaders) implements RunEvent {}
+
+    /** A fault or its end, whose details are in the run's timeline. */
+    record NodeChange(long at, long reportedAt) implements RunEvent {}
+
+    record Link(long at, int from, int to, LinkState state, long delayMs) implements RunEvent {}
+
+    /** @param change empty if the event doesn't affect the group's history, as when a member is paused */
+    record Group(long at, String group, String member, String state, Optional<GroupEvent> change) implements RunEvent {}
+
+    record RefusedCommit(long at) implements RunEvent {}
+
+    record Experiment(String run, int voters, Map<String, Object> setup, Map<String, String> brokerSettings)
+            implements RunEvent {}
+
+    record TopicSettings(Map<String, String> settings) implements RunEvent {}
+
+    record Step(long at, String name, boolean isStart, Optional<String> language) implements RunEvent {}
+
+    /** @param isMet empty if the events couldn't tell */
+    record Objective(Optional<Boolean> isMet, String text) implements RunEvent {}
+
+    record Expectation(String condition, boolean isMet) implements RunEvent {}
+
+    record Unchecked(String text) implements RunEvent {}
+
+    record Busy(double ms) implements RunEvent {}
+
+    /** An event that no reader needs, such as an outage, which is derived from the other events again. */
+    record Ignored() implements RunEvent {}
+
+    /** The result of a check, which has a reader of its own, or an event that belongs to another page. */
+    record Other(Event event) implements RunEvent {}
+}

@@ -1,0 +1,224 @@
+package scripts.lib.analysis.events;
+
+import static scripts.lib.analysis.events.RunEvent.UNKNOWN;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.events.RunEvent.Coverage;
+import scripts.lib.analysis.events.RunEvent.Stall;
+import scripts.lib.clients.group.GroupEvent;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventReader;
+import scripts.lib.faults.timeline.FaultTimeline;
+
+/** Collects what the events of a run say about its faults and their impact. They may arrive in any order, and twice. */
+public final class RunEvidence {
+    private static final int USUAL_VOTERS = 3;
+
+    /** The highest offset that a partition had acknowledged at a time. */
+    public record Written(long at, long offset) {}
+
+    /**
+     * The evidence so far, including that of earlier releases.
+     *
+     * @param writers the intervals of each writer, in their order
+     * @param sightings in chronological order
+     * @param previousLooks tells when a watcher had last seen the previous state, or returns {@link RunEvent#UNKNOWN}
+     */
+    public record Facts(
+            List<List<Coverage>> writers,
+            List<Stall> stalls,
+            List<RunEvent.Sighting> sightings,
+            ToLongFunction<RunEvent.Look> previousLooks,
+            Set<Doubt> doubts) {}
+
+    public final FaultTimeline timeline = new FaultTimeline();
+    public final Map<String, Set<GroupEvent>> groups = new TreeMap<>();
+    public final Map<TopicPartition, Written> written = new HashMap<>();
+
+    /** The intervals of the load tests that didn't measure their stalls, by their ends. */
+    public final NavigableMap<Long, RunEvent.LoadWindow> plainLoadWindows = new TreeMap<>();
+
+    /** Maps the time of each fault to the time of its event, by which its command had confirmed it. */
+    public final Map<Long, Long> reportTimes = new HashMap<>();
+
+    public final Set<String> labRuns = new HashSet<>();
+    public final Set<String> clusterIds = new TreeSet<>();
+
+    private final Map<RunEvent.Writer, NavigableMap<Long, Coverage>> coverages = new HashMap<>();
+    private final Set<Stall> stalls = new LinkedHashSet<>();
+    private final Set<RunEvent.Sighting> sightings = new LinkedHashSet<>();
+    private final OlderEvents older = new OlderEvents();
+    private final LineOrder order = new LineOrder();
+    private final Set<Doubt> doubts = EnumSet.noneOf(Doubt.class);
+    private final boolean keepsGroups;
+    private int voters = USUAL_VOTERS;
+    private long version;
+
+    /** @param keepsGroups false if the reader doesn't need the consumers' stalls, whose events take much memory */
+    public RunEvidence(boolean keepsGroups) {
+        this.keepsGroups = keepsGroups;
+    }
+
+    /** Reads a JSON Lines file, or stdin for {@code -}. Returns the lines that are damaged. */
+    public List<EventReader.Damage> read(String file) {
+        List<EventReader.Damage> damaged = new ArrayList<>();
+        Consumer<Event> events = event -> {
+            if (!event.isOfLedger()) {
+                add(file, event);
+            }
+        };
+
+        EventReader reader = new EventReader(events, damaged::add);
+        try (InputStream in = file.equals("-") ? TextFile.decode(System.in) : TextFile.open(new File(file))) {
+            reader.readAll(in);
+        } catch (IOException e) {
+            throw new Cli.Exit(Cli.USAGE, "Cannot read " + file + ": " + TextFile.describeError(e) + ".");
+        }
+
+        if (!damaged.isEmpty()) {
+            add(Doubt.DAMAGED_LINES);
+        }
+        if (reader.hasUnfinishedLine()) {
+            add(Doubt.UNFINISHED_LINE);
+        }
+        return damaged;
+    }
+
+    public void add(Doubt doubt) {
+        version += doubts.add(doubt) ? 1 : 0;
+    }
+
+    /**
+     * Adds an event, and returns its typed form.
+     *
+     * @param input identifies the file, whose order of lines may reveal a wrong clock
+     * @throws IllegalArgumentException if the event is damaged
+     */
+    public RunEvent add(Object input, Event event) {
+        RunEvent parsed = EventParser.parse(event);
+        timeline.accept(event);
+        order.add(input, event, parsed);
+        event.clusterId().ifPresent(clusterIds::add);
+
+        boolean isOlder = older.add(parsed);
+        switch (parsed) {
+            case RunEvent.Ack ack
+            when keepsGroups ->
+                written.merge(ack.send().partition(), new Written(ack.send().at(), ack.offset()), RunEvidence::later);
+            case Coverage coverage ->
+                coverages
+                        .computeIfAbsent(coverage.writer(), _ -> new TreeMap<>())
+                        .put(coverage.number(), coverage);
+            case Stall stall when !isOlder -> stalls.add(stall);
+            case RunEvent.LoadWindow window when !window.recordsStalls() -> plainLoadWindows.put(window.to(), window);
+            case RunEvent.NodeChange(long at, long reportedAt) -> reportTimes.merge(at, reportedAt, Math::max);
+            case RunEvent.Sighting sighting -> sightings.add(sighting);
+            case RunEvent.Group member
+            when keepsGroups ->
+                member.change().ifPresent(groups.computeIfAbsent(member.group(), _ -> new LinkedHashSet<>())::add);
+            case RunEvent.Experiment experiment -> {
+                labRuns.add(experiment.run());
+                voters = experiment.voters() > 0 ? experiment.voters() : voters;
+            }
+            default -> {}
+        }
+
+        boolean isPerRecord = parsed instanceof RunEvent.Ack || parsed instanceof RunEvent.Group;
+        version += isPerRecord && !isOlder && !keepsGroups ? 0 : 1;
+        return parsed;
+    }
+
+    private static Written later(Written one, Written other) {
+        return other.at > one.at || (other.at == one.at && other.offset > one.offset) ? other : one;
+    }
+
+    /** Returns a number that changes whenever an analysis could have another result. */
+    public long version() {
+        return version;
+    }
+
+    /** Returns the number of voters, for the case that no watcher names them. */
+    public int voters() {
+        return voters;
+    }
+
+    public Facts facts() {
+        Set<Doubt> found = EnumSet.copyOf(doubts);
+        Map<RunEvent.Writer, List<Coverage>> writers = new HashMap<>();
+        coverages.forEach((writer, intervals) -> writers.put(writer, new ArrayList<>(intervals.values())));
+        List<Stall> allStalls = new ArrayList<>(stalls);
+        older.upgradeWriters(
+                coverages.keySet().stream().map(RunEvent.Writer::run).collect(Collectors.toSet()),
+                coverage -> writers.computeIfAbsent(coverage.writer(), _ -> new ArrayList<>())
+                        .add(coverage),
+                allStalls::add,
+                found);
+
+        checkWriters(writers.values(), found);
+        if (order.hasMissingLines()) {
+            found.add(Doubt.MISSING_LINES);
+        }
+        if (order.hasWrongClock()) {
+            found.add(Doubt.CLOCKS);
+        }
+
+        List<RunEvent.Sighting> seen = sightings.stream()
+                .sorted(Comparator.comparingLong(RunEvent.Sighting::at))
+                .toList();
+        ToLongFunction<RunEvent.Look> olderLooks = OlderEvents.previousLooks(seen);
+
+        // If a line is lost, the state that a watcher had seen before isn't the one that the events show.
+        boolean hasLostLines = found.contains(Doubt.MISSING_LINES) || found.contains(Doubt.DAMAGED_LINES);
+        ToLongFunction<RunEvent.Look> looks =
+                look -> look.isOlder() ? olderLooks.applyAsLong(look) : look.previousSeen();
+        return new Facts(List.copyOf(writers.values()), allStalls, seen, hasLostLines ? _ -> UNKNOWN : looks, found);
+    }
+
+    /** A writer's intervals are numbered, follow each other by a clock that can't be set, and count its stalls. */
+    private void checkWriters(Collection<List<Coverage>> writers, Set<Doubt> found) {
+        Map<List<String>, Long> stallCounts = stalls.stream()
+                .collect(Collectors.groupingBy(
+                        stall -> List.of(stall.writer(), stall.partition().topic()), Collectors.counting()));
+        for (List<Coverage> intervals : writers) {
+            Coverage last = intervals.getLast();
+            long stallCount = stallCounts.getOrDefault(
+                    List.of(last.writer().name(), last.writer().topic()), 0L);
+            if (last.number() > intervals.size() || stallCount < last.stallsSoFar()) {
+                found.add(Doubt.MISSING_LINES);
+            }
+            if (!last.isLast()) {
+                found.add(Doubt.UNFINISHED_WRITER);
+            }
+
+            for (int i = 1; i < intervals.size(); i++) {
+                Coverage before = intervals.get(i - 1);
+                Coverage next = intervals.get(i);
+                if (next.number() == before.number() + 1
+                        && Math.abs(next.from() - before.to()) > LineOrder.TOLERANCE_MICROS) {
+                    found.add(Doubt.CLOCKS);
+                }
+            }
+        }
+    }
+}

@@ -67,7 +67,7 @@ public class CheckProcessing implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         CheckProcessing script = new CheckProcessing();
-        return script.junit.exitCode(script.common.run(script, out, err, args));
+        return script.junit.around(() -> script.common.run(script, out, err, args), err, args);
     }
 
     @Override

@@ -75,7 +75,7 @@ public class CheckReplicas implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         CheckReplicas script = new CheckReplicas();
-        return script.junit.exitCode(script.common.run(script, out, err, args));
+        return script.junit.around(() -> script.common.run(script, out, err, args), err, args);
     }
 
     @Override

@@ -100,7 +100,7 @@ public class CheckTopic implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         CheckTopic script = new CheckTopic();
-        return script.junit.exitCode(script.common.run(script, out, err, args));
+        return script.junit.around(() -> script.common.run(script, out, err, args), err, args);
     }
 
     @Override

@@ -122,6 +122,10 @@ public class CrashTest implements Callable<Integer> {
     /** Runs the command in this process, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         CrashTest script = new CrashTest();
+        return script.junit.around(() -> expandAndRun(script, out, err, args), err, args);
+    }
+
+    private static int expandAndRun(CrashTest script, PrintWriter out, PrintWriter err, String... args) {
         List<String> arguments = InputParser.unprotect(args);
         try {
             if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
@@ -134,7 +138,7 @@ public class CrashTest implements Callable<Integer> {
             return e.code;
         }
 
-        return script.junit.exitCode(script.common.run(script, out, err, arguments.toArray(String[]::new)));
+        return script.common.run(script, out, err, arguments.toArray(String[]::new));
     }
 
     @Override

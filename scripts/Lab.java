@@ -125,7 +125,7 @@ public class Lab implements Callable<Integer> {
     /** Runs the script without a process. @return the exit code */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Lab script = new Lab();
-        return script.junit.exitCode(script.common.run(script, out, err, args));
+        return script.junit.around(() -> script.common.run(script, out, err, args), err, args);
     }
 
     @Override

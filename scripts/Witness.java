@@ -170,7 +170,7 @@ public class Witness implements Callable<Integer> {
     /** Runs the script in the current JVM, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Witness script = new Witness();
-        return script.junit.exitCode(script.common.run(script, out, err, args));
+        return script.junit.around(() -> script.common.run(script, out, err, args), err, args);
     }
 
     @Override

@@ -96,7 +96,22 @@ public class JUnitReport {
                 Files.isWritable(Files.exists(file) ? file : directory),
                 "You don't have permission to write " + file + ". Choose another file with --junit.");
         OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "a JUnit report of kraft-lab", BEGINNING);
+        keepEarlierReport();
+    }
 
+    /** Gives an earlier report another name after a command has failed to start. Other files stay as they are. */
+    protected void setAsideEarlierReport(Path named) {
+        try {
+            if (!isPrepared && Files.exists(named) && OwnFiles.begins(named.toRealPath(), BEGINNING)) {
+                file = named;
+                keepEarlierReport();
+            }
+        } catch (IOException e) {
+            warn(Cli.printable(named + " is from an earlier run, and can't be renamed: " + OwnFiles.reason(e) + "."));
+        }
+    }
+
+    private void keepEarlierReport() throws IOException {
         EarlierResult.keep(file).ifPresent(earlier -> warn(Cli.printable(earlier.describe())));
         if (Files.isRegularFile(file)) {
             // The target of a link was only copied.

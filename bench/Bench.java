@@ -53,6 +53,8 @@ import scripts.lib.steps.watchisr.Watcher;
  * <p>{@code stub}: those two producers and Apache's ProducerPerformance against {@link StubBroker}, which shows the
  * limit of each client.
  *
+ * <p>{@code coverage}: {@code perf} with and without --events, against that stub.
+ *
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
  * <p>{@code crash-test}: the time of its default scenario, and its memory with ten times as many records (Linux only).
@@ -96,7 +98,7 @@ import scripts.lib.steps.watchisr.Watcher;
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
             "lab, start, command, workloads, librdkafka, stub, ledger, consumer-ledger, check, witness, scale,"
-                    + " topics, events, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
+                    + " topics, events, coverage, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
                     + " dependency-proxy, masking or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
@@ -200,6 +202,8 @@ class Bench implements Callable<Integer> {
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->
                     producers(new Loads(commands, rounds, records, javaOptions)).withBothOnStub();
+                case "coverage" ->
+                    producers(new Loads(commands, rounds, records, javaOptions)).withEventsOnStub();
                 case "ledger" -> loads("resilient-producer").compareLedger(rate);
                 case "consumer-ledger" ->
                     loads("resilient-producer", "resilient-consumer").compareConsumerLedger();

@@ -44,6 +44,17 @@ final class ProducerComparison {
         }
     }
 
+    /** The stub leaves the client as the only limit, so the cost of measuring stalls and coverage shows in full. */
+    void withEventsOnStub() throws Exception {
+        try (StubBroker stub = new StubBroker()) {
+            String perf = commands.jbang() + " perf" + loads.perfOptions(stub.bootstrapServers());
+            String withEvents = perf + " --events " + commands.home.resolve("events.jsonl");
+
+            sendToStub(stub, withEvents);
+            loads.interleave("perf --events", () -> sendToStub(stub, withEvents), "perf", () -> sendToStub(stub, perf));
+        }
+    }
+
     private void compare(String servers, Target target, String baselineName, String baseline) throws Exception {
         String perf = commands.jbang() + " perf" + loads.perfOptions(servers);
 

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 1322b6ea
+// The formatter notices an edit by this checksum: 5c42cb7c
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -6378,10 +6378,9 @@ public class PerfTest implements Callable<Integer> {
         /** The partition is negative if the client rejected the record before it had chosen one. */
         public synchronized void failed(int partition, long sentNanos, long nowNanos) {
             noteWait(sentNanos, nowNanos);
-            all.failedNanos = Math.min(all.failedNanos, sentNanos);
+            all.failed(sentNanos, nowNanos);
             if (partition >= 0) {
-                Lane lane = laneOf(partition);
-                lane.failedNanos = Math.min(lane.failedNanos, sentNanos);
+                laneOf(partition).failed(sentNanos, nowNanos);
             }
         }
 
@@ -6446,20 +6445,27 @@ public class PerfTest implements Callable<Integer> {
             }
 
             oldestSends.keySet().stream().filter(partition -> partition >= 0).forEach(this::laneOf);
-            Map<Integer, Long> starts = new TreeMap<>();
-            for (Lane lane : lanesAndAll()) {
-                long sentNanos = Math.min(lane.failedNanos, oldestSends.getOrDefault(lane.partition, NEVER));
-                starts.put(lane.partition, Math.max(lane.lastAckNanos, sentNanos));
-            }
-            starts.put(Stall.UNKNOWN_PARTITION, startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)));
-
             List<Stall> waiting = new ArrayList<>();
-            starts.forEach((partition, start) -> {
-                if (start != NEVER && nowNanos - counted(start, nowNanos) >= MIN_STALL_NANOS) {
-                    waiting.add(stall(partition, counted(start, nowNanos), nowNanos, false));
-                }
-            });
+            addIfStall(
+                    Stall.UNKNOWN_PARTITION,
+                    startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)),
+                    nowNanos,
+                    waiting);
+            for (Lane lane : lanesAndAll()) {
+                long oldestNanos = oldestSends.getOrDefault(lane.partition, NEVER);
+
+                // Once the last record has failed, nothing shows whether the partition is still stalled.
+                boolean mayWait = oldestNanos != NEVER || oldestSends.containsKey(Stall.UNKNOWN_PARTITION);
+                long fromNanos = Math.max(lane.lastAckNanos, Math.min(lane.failedNanos, oldestNanos));
+                addIfStall(lane.partition, fromNanos, mayWait ? nowNanos : lane.lastFailureNanos, waiting);
+            }
             return waiting;
+        }
+
+        private void addIfStall(int partition, long fromNanos, long toNanos, List<Stall> waiting) {
+            if (fromNanos != NEVER && toNanos - counted(fromNanos, toNanos) >= MIN_STALL_NANOS) {
+                waiting.add(stall(partition, counted(fromNanos, toNanos), toNanos, false));
+            }
         }
 
         private static boolean isDone(Cohort cohort, long nowNanos) {
@@ -6479,7 +6485,8 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private void noteWait(long sentNanos, long nowNanos) {
-            if (nowNanos - sentNanos > slowestNanos) {
+            boolean mayBeStarting = all.lastAckNanos == LONG_AGO && nowNanos - sentNanos <= MAX_START_NANOS;
+            if (nowNanos - sentNanos > slowestNanos && !mayBeStarting) {
                 slowestNanos = Math.max(slowestNanos, nowNanos - counted(sentNanos, nowNanos));
             }
         }
@@ -6518,6 +6525,7 @@ public class PerfTest implements Callable<Integer> {
             /** When the oldest record was sent that has failed since the last acknowledgement. */
             private long failedNanos = NEVER;
 
+            private long lastFailureNanos;
             private long spanStartNanos = NEVER;
 
             // This is the latest silence that could contain a stall, and the part of it in which a record has waited.
@@ -6554,6 +6562,11 @@ public class PerfTest implements Callable<Integer> {
                 lastAckNanos = Math.max(lastAckNanos, nowNanos);
                 newestAckedSendNanos = Math.max(newestAckedSendNanos, sentNanos);
                 failedNanos = NEVER;
+            }
+
+            void failed(long sentNanos, long nowNanos) {
+                failedNanos = Math.min(failedNanos, sentNanos);
+                lastFailureNanos = nowNanos;
             }
 
             private void measureSilence() {

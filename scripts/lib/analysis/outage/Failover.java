@@ -53,6 +53,20 @@ record Failover(FaultStep step, Replication.Recovery recovery) {
         return step.first().isSlowness() ? latestEnd() : Math.min(end, latestEnd());
     }
 
+    private long inSyncBy() {
+        return plus(Math.max(step.at(), recovery.inSync().by()), LAG_MICROS);
+    }
+
+    private long returnStart() {
+        return step.restored() == NEVER ? plus(inSyncBy(), -AFTERMATH_MICROS) : step.restored();
+    }
+
+    /** Returns until when the return of the nodes can cause a stall, or Long.MIN_VALUE if they didn't return. */
+    long returnEnd() {
+        long limit = plus(Math.max(returnStart(), recovery.inSync().notBefore()), AFTERMATH_MICROS);
+        return returnStart() == NEVER ? Long.MIN_VALUE : Math.min(inSyncBy(), limit);
+    }
+
     /** Returns until when a stall can begin. If the next fault follows at once, both share their stalls. */
     long lastStart() {
         Moment led = recovery.led();
@@ -66,14 +80,10 @@ record Failover(FaultStep step, Replication.Recovery recovery) {
      */
     Waits waitsOf(Track track, boolean isAffected) {
         long end = isAffected ? latestEnd() : step.lastAt();
-        long inSync = recovery.inSync().isSeen()
-                ? plus(Math.max(step.at(), recovery.inSync().by()), LAG_MICROS)
-                : NEVER;
-        long lateUntil = Math.min(plus(end, AFTERMATH_MICROS), inSync);
-        long returnFrom = step.restored() == NEVER && inSync != NEVER ? inSync - AFTERMATH_MICROS : step.restored();
-        long returnUntil =
-                Math.min(inSync, plus(Math.max(returnFrom, recovery.inSync().notBefore()), AFTERMATH_MICROS));
-        long aftermathEnd = returnFrom == NEVER ? lateUntil : Math.max(lateUntil, returnUntil);
+        long lateUntil = Math.min(plus(end, AFTERMATH_MICROS), inSyncBy());
+        long returnFrom = returnStart();
+        long returnUntil = returnEnd();
+        long aftermathEnd = Math.max(lateUntil, returnUntil);
         boolean hasAftermath = isAffected && !step.first().isSlowness();
         long lastStart = Math.min(lastStart(), hasAftermath ? Math.max(end, aftermathEnd) : end);
 

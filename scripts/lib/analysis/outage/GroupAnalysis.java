@@ -4,6 +4,7 @@ import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -15,12 +16,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.events.Doubt;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 
 /** Finds what each fault cost a consumer group. */
 final class GroupAnalysis {
+    private static final Range UNKNOWN = Range.upTo(NEVER, Range.Lack.CONSUMERS);
+
     private final String group;
     private final Replication replication;
     private final GroupHistory history = new GroupHistory();
@@ -28,10 +32,14 @@ final class GroupAnalysis {
     private final Map<String, Track> commits = new TreeMap<>();
     private final GroupStalls stalls;
     private final Map<TopicPartition, Set<Wait>> explained = new HashMap<>();
+    /** A wrong clock or a lost line looks like a record that has waited. */
+    private final boolean isDoubtful;
+
     private final long firstSign;
     private final long lastSign;
 
-    GroupAnalysis(String group, RunEvidence evidence, Writes writes, Replication replication) {
+    GroupAnalysis(String group, RunEvidence evidence, Writes writes, Replication replication, Set<Doubt> doubts) {
+        isDoubtful = !Collections.disjoint(doubts, Set.of(Doubt.CLOCKS, Doubt.MISSING_LINES, Doubt.DAMAGED_LINES));
         this.group = group;
         this.replication = replication;
 
@@ -57,8 +65,8 @@ final class GroupAnalysis {
         return new Case(failover).outage(outageEnd);
     }
 
-    long slowestRecord() {
-        return stalls.slowestRecord;
+    Range slowestRecord() {
+        return isDoubtful ? UNKNOWN : Range.exactly(stalls.slowestRecord).max(longestUnexplained());
     }
 
     /** Returns the stalls of a second or more that no fault explains. Call this after {@link #of} for all faults. */
@@ -85,7 +93,7 @@ final class GroupAnalysis {
     /** The records that arrive while a group shuts down aren't waiting for it. */
     private Range lengthOutsideFailover(Wait wait) {
         boolean isOver = wait.ended() || history.stopMicros() != null;
-        return new Range(wait.length(), isOver ? wait.length() : NEVER, Range.Lack.CONSUMERS);
+        return isDoubtful ? UNKNOWN : new Range(wait.length(), isOver ? wait.length() : NEVER, Range.Lack.CONSUMERS);
     }
 
     private final class Case {
@@ -129,14 +137,18 @@ final class GroupAnalysis {
         }
 
         private Range stall(long outageEnd) {
-            Range range = lastSign < outageEnd ? Range.upTo(NEVER, Range.Lack.CONSUMERS) : Range.ZERO;
+            boolean hasStopped = owners.values().stream()
+                    .flatMap(each ->
+                            TimeIndex.between(each, step.at(), outageEnd, GroupHistory.Owner::fromMicros).stream())
+                    .anyMatch(owner -> !owner.isGroupActive());
+            Range range = hasStopped || lastSign < outageEnd || waits.isEmpty() ? UNKNOWN : Range.ZERO;
             for (Failover.Waits each : waits.values()) {
                 range = each.all()
                         .filter(Wait::isStall)
                         .map(GroupAnalysis.this::lengthOutsideFailover)
                         .reduce(range, Range::max);
                 if (each.during().stream().anyMatch(wait -> !wait.ended())) {
-                    range = range.max(Range.upTo(NEVER, Range.Lack.CONSUMERS));
+                    range = range.max(UNKNOWN);
                 }
             }
 

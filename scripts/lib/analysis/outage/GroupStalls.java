@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.RunEvidence;
@@ -32,6 +34,7 @@ final class GroupStalls {
 
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<Long, GroupEvent.Processed> byTime = new HashMap<>();
+    private final NavigableSet<Long> starts = new TreeSet<>();
     private final long begin;
 
     /** @param end when the group stopped, or when it or a writer was last heard of */
@@ -42,6 +45,10 @@ final class GroupStalls {
             Map<TopicPartition, RunEvidence.Written> written,
             long end) {
         begin = history.fullyAssignedMicros();
+        waits.stream().limit(1).forEach(first -> starts.add(first.fromMicros()));
+        history.unassignedPeriods().stream()
+                .filter(GroupHistory.UnassignedPeriod::isStartup)
+                .forEach(startup -> starts.add(startup.toMicros()));
         StallMeter meter = StallMeter.recorded(0, () -> Long.MIN_VALUE);
         meter.acknowledged(0, 0, 0);
         for (GroupHistory.Wait wait : waits) {
@@ -78,7 +85,7 @@ final class GroupStalls {
                 .add(new Wait(wait.fromMicros(), wait.toMicros(), true));
         all.progress.add(wait.toMicros(), end.untilMicros());
         byTime.put(wait.toMicros(), end);
-        if (end.sentMicros() >= begin) {
+        if (end.sentMicros() >= starts.floor(end.timeMicros())) {
             slowestRecord = Math.max(slowestRecord, end.timeMicros() - end.sentMicros());
         }
 
@@ -96,23 +103,23 @@ final class GroupStalls {
     private void addOpen(Writes writes, Map<TopicPartition, RunEvidence.Written> written, long end) {
         Set<String> topics =
                 partitions.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        List<Long> starts = new ArrayList<>();
+        List<Long> openings = new ArrayList<>();
         writes.partitions.forEach((name, track) -> {
             if (topics.contains(name.topic())) {
                 long since = waitingSince(name, track, written.get(name));
                 boolean isOpen = since != NEVER && end - since >= Wait.MIN_STALL_MICROS;
-                starts.add(isOpen ? since : NEVER);
+                openings.add(isOpen ? since : NEVER);
                 if (isOpen) {
                     byPartition.computeIfAbsent(name, _ -> new Track()).add(new Wait(since, end, false));
                 }
             }
         });
 
-        if (!starts.isEmpty() && !starts.contains(NEVER)) {
+        if (!openings.isEmpty() && !openings.contains(NEVER)) {
             all.add(new Wait(
                     Math.max(
                             all.lastProgress(),
-                            starts.stream().min(Long::compare).orElseThrow()),
+                            openings.stream().min(Long::compare).orElseThrow()),
                     end,
                     false));
         }

@@ -11,8 +11,11 @@ import scripts.lib.analysis.events.RunEvent.Isr;
 
 /** Tells from the {@code isr} events when the cluster recovered. They count the partitions, but don't name them. */
 final class IsrCounts {
-    /** @param affected how many partitions are known to have needed the failed nodes */
-    record Failover(Moment led, int affected) {}
+    /**
+     * @param fencedAfter no partition can have recovered before this time
+     * @param affected how many partitions are known to have needed the failed nodes
+     */
+    record Failover(Moment led, long fencedAfter, int affected) {}
 
     private final Sightings sightings;
     private final List<Isr> states;
@@ -24,10 +27,15 @@ final class IsrCounts {
 
     /** Returns when the failed nodes were fenced, and no more partitions were unwritable than before. */
     Failover failover(FaultStep step) {
+        if (step.first().isSlowness()) {
+            return new Failover(Moment.NEEDLESS, Long.MIN_VALUE, 0);
+        }
+
         Optional<Isr> before = TimeIndex.lastUntil(states, step.at(), Isr::at);
         RunEvent.Replicas usual = before.map(Isr::replicas).orElse(new RunEvent.Replicas(0, 0, 0, 0, 0, 0));
         Isr previous = before.orElse(null);
         long notBefore = Long.MIN_VALUE;
+        long fencedAfter = NEVER;
         int affected = 0;
         for (Isr seen : TimeIndex.between(states, step.lastAt(), step.nextOnSameNodes(), Isr::at)) {
             boolean isBlocked = seen.replicas().unwritable() > usual.unwritable();
@@ -37,12 +45,11 @@ final class IsrCounts {
                 notBefore = Math.max(notBefore, sightings.previousLook(seen));
             }
 
+            fencedAfter = isFenced ? Math.min(fencedAfter, notBefore) : fencedAfter;
             affected = Math.max(affected, seen.replicas().underReplicated() - usual.underReplicated());
             if (seen.replicas().partitions() >= usual.partitions() && !isBlocked && (isFenced || isBack(step, seen))) {
-                return new Failover(
-                        new Moment(
-                                notBefore, isFenced || wasBlocked ? seen.at() : Math.min(seen.at(), resumedAt(step))),
-                        affected);
+                long by = isFenced || wasBlocked ? seen.at() : Math.min(seen.at(), resumedAt(step));
+                return new Failover(new Moment(notBefore, by), Math.min(fencedAfter, notBefore), affected);
             }
 
             boolean isDown =
@@ -54,7 +61,8 @@ final class IsrCounts {
         boolean isCalm = previous != null
                 && notBefore < resumedAt(step)
                 && previous.replicas().unwritable() <= usual.unwritable();
-        return new Failover(new Moment(notBefore, isCalm ? resumedAt(step) : NEVER), affected);
+        return new Failover(
+                new Moment(notBefore, isCalm ? resumedAt(step) : NEVER), Math.min(fencedAfter, notBefore), affected);
     }
 
     /** Returns when the nodes served again without a restart, or {@code NEVER}. */

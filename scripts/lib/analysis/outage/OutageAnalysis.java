@@ -45,7 +45,7 @@ public final class OutageAnalysis {
         var elections = new Elections(evidence, sightings, faults);
         var replication = new Replication(timeline, faults, sightings, elections, writes);
         groups = evidence.groups.keySet().stream()
-                .map(group -> new GroupAnalysis(group, evidence, writes, replication))
+                .map(group -> new GroupAnalysis(group, evidence, writes, replication, doubts))
                 .toList();
         var run = new OutageBuilder.Run(evidence, writes, elections, replication, groups, timeline.repeats(), doubts);
         findings = analyze(FaultStep.allOf(timeline, sightings.nodes).stream()
@@ -96,12 +96,14 @@ public final class OutageAnalysis {
                 unattributed,
                 consumerStalls,
                 betweenFaults,
-                slowestRecord(outages),
+                slowestRecord(outages, betweenFaults),
                 doubts);
     }
 
     private List<Outage> outages(List<OutageBuilder> builders, List<Gap> unattributed, long unexplainedMicros) {
-        long usualMicros = unattributed.size() < MIN_USUAL_STALLS
+        Spans incidents = new Spans();
+        unattributed.forEach(gap -> incidents.add(Event.micros(gap.from()), Event.micros(gap.to())));
+        long usualMicros = incidents.count() < MIN_USUAL_STALLS
                 ? 0
                 : Math.round(2e3 * unattributed.get(unattributed.size() / 2).ms());
         List<Outage> outages = new ArrayList<>();
@@ -126,15 +128,14 @@ public final class OutageAnalysis {
     }
 
     /** A record that had been sent into a stall that no writer measured would have waited for as long as that stall. */
-    private Range slowestRecord(List<Outage> outages) {
+    private Range slowestRecord(List<Outage> outages, Range betweenFaults) {
         Range range = writes.writers.isEmpty() ? Range.upTo(NEVER, Range.Lack.WRITER) : Range.exactly(writes.slowest);
+        range = range.max(Range.upTo(betweenFaults.most(), betweenFaults.lack()));
         for (Outage outage : outages) {
             Range stall = outage.figure(Figure.STALL);
             range = range.max(Range.upTo(stall.most(), stall.lack()));
+            range = outage.consumers().stream().map(GroupOutage::stall).reduce(range, Range::max);
         }
-
-        return groups.stream()
-                .map(group -> Range.exactly(group.slowestRecord()))
-                .reduce(range, Range::max);
+        return groups.stream().map(GroupAnalysis::slowestRecord).reduce(range, Range::max);
     }
 }

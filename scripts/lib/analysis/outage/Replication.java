@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,10 +22,10 @@ final class Replication {
      * How the replicas recovered from one step.
      *
      * @param led when every partition had a usable leader again
-     * @param unwritableUntil until when a partition is known to have lacked such a leader, and to have acknowledged
-     * nothing
+     * @param unwritable the times until which the affected partitions are known to have lacked such a leader. It is
+     *     empty if one of them acknowledged a record earlier, as with acks=1.
      */
-    record Recovery(Moment led, Moment inSync, long unwritableUntil) {}
+    record Recovery(Moment led, Moment inSync, LongSummaryStatistics unwritable) {}
 
     private final Sightings sightings;
     private final Writes writes;
@@ -94,12 +95,17 @@ final class Replication {
         return sightings.dedicatedControllers.containsAll(step.followers());
     }
 
+    private boolean areAllNamed() {
+        return !partitions.isEmpty()
+                && partitions.size() >= countedPartitions
+                && writes.topicSizes.keySet().stream().allMatch(this::isWatched);
+    }
+
     /** Returns false if the nodes are known to host no replicas. */
     boolean hasReplicas(FaultStep step) {
-        boolean areAllNamed = !partitions.isEmpty() && partitions.size() >= countedPartitions;
         return step.followers().stream()
                 .anyMatch(node -> !sightings.dedicatedControllers.contains(node)
-                        && (!areAllNamed || replicaHosts.contains(node)));
+                        && (!areAllNamed() || replicaHosts.contains(node)));
     }
 
     /** Returns false if the partition is known to be unaffected. A consumer group may also wait for its coordinator. */
@@ -123,34 +129,41 @@ final class Replication {
 
     Recovery after(FaultStep step) {
         if (!hasReplicas(step)) {
-            return new Recovery(Moment.NEEDLESS, Moment.NEEDLESS, Long.MIN_VALUE);
+            return new Recovery(Moment.NEEDLESS, Moment.NEEDLESS, new LongSummaryStatistics());
         }
 
-        Moment led = partitions.isEmpty() ? Moment.UNSEEN : Moment.NEEDLESS;
-        Moment inSync = led;
-        long unwritableUntil = Long.MIN_VALUE;
+        Moment led = Moment.NEEDLESS;
+        Moment inSync = Moment.NEEDLESS;
+        var unwritable = new LongSummaryStatistics();
+        boolean worksWithoutReplicas = false;
         for (var partition : partitions.entrySet()) {
             Moment own = partition.getValue().ledAfter(step);
             led = led.later(own);
             inSync = inSync.later(partition.getValue().inSyncAfter(step));
-            if (!acknowledgesBefore(writes.partitions.get(partition.getKey()), step, own)) {
-                unwritableUntil = Math.max(unwritableUntil, own.notBefore());
+            worksWithoutReplicas |= acknowledgesBefore(writes.partitions.get(partition.getKey()), step, own);
+            if (!own.equals(Moment.NEEDLESS)) {
+                unwritable.accept(own.notBefore());
             }
         }
 
         // If no replica was seen to leave, the watcher may have ended before the nodes were fenced.
         inSync = inSync.equals(Moment.NEEDLESS) ? Moment.UNSEEN : inSync;
+        led = led.equals(Moment.NEEDLESS) && !areAllNamed() ? Moment.UNSEEN : led;
 
-        IsrCounts.Failover counted =
-                step.first().isSlowness() ? new IsrCounts.Failover(Moment.NEEDLESS, 0) : counts.failover(step);
+        IsrCounts.Failover counted = counts.failover(step);
         long working = writes.partitions.values().stream()
                 .filter(track -> acknowledgesBefore(track, step, counted.led()))
                 .count();
-        if (counted.affected() > working) {
-            unwritableUntil = Math.max(unwritableUntil, counted.led().notBefore());
+        worksWithoutReplicas |= working > countedPartitions - counted.affected() && counted.affected() > 0;
+        if (counted.affected() > 0) {
+            unwritable.accept(counted.led().notBefore());
+            unwritable.accept(counted.fencedAfter());
         }
 
-        return new Recovery(combine(led, counted.led()), combine(inSync, counts.inSync(step)), unwritableUntil);
+        return new Recovery(
+                combine(led, counted.led()),
+                combine(inSync, counts.inSync(step)),
+                worksWithoutReplicas ? new LongSummaryStatistics() : unwritable);
     }
 
     /** A request that was in flight at the fault can still be acknowledged. */

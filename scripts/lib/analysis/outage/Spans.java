@@ -89,6 +89,11 @@ final class Spans {
         return holes;
     }
 
+    int count() {
+        merge();
+        return count;
+    }
+
     long totalLength() {
         merge();
         long total = 0;

@@ -211,9 +211,7 @@ final class WriteFigures {
     /** A partition that nothing wrote to is judged by when it had a usable leader again. */
     private void addUnwrittenPartitions() {
         Replication.Recovery recovery = failover.recovery();
-        long least = step.isAbrupt()
-                ? Math.max(step.lastAt(), recovery.unwritableUntil()) - step.lastAt() - Moment.LAG_MICROS
-                : 0;
+        long least = unwritableFor(recovery.unwritable().getMax());
         long most = replication.hasUnwrittenPartitions()
                 ? recovery.led().since(step.at(), Lack.PARTITIONS).most()
                 : 0;
@@ -230,17 +228,30 @@ final class WriteFigures {
         }
     }
 
+    /** A partition that a watcher saw without a usable leader until some time had none since an abrupt fault. */
+    private long unwritableFor(long until) {
+        boolean isKnown = step.isAbrupt() && failover.recovery().unwritable().getCount() > 0;
+        return isKnown ? Math.max(step.lastAt(), until) - step.lastAt() - Moment.LAG_MICROS : 0;
+    }
+
     /** A watcher can't tell how long a client needs to find the new leader, so some writer must have been sending. */
     private void addIdleWriters() {
-        long failoverEnd = Math.min(step.next(), Math.max(outageEnd, step.lastAt() + Failover.ONSET_MICROS));
+        // A node that is cut off or shuts down may cause its stall only when it loses its partitions.
+        long onset = step.isAbrupt() || !outageStalls.isEmpty()
+                ? outageEnd
+                : Math.min(step.restored(), failover.latestEnd());
+        long failoverEnd = Math.min(step.next(), Math.max(onset, step.lastAt() + Failover.ONSET_MICROS));
         for (Wait hole : holes(writes.sending, failoverEnd)) {
             allWritable = Range.upTo(endOf(hole), Lack.WRITER).max(allWritable);
         }
 
+        // A writer may end once the fault is reverted, but a pause during the return of the nodes can hide a stall.
         long end = step.restored() == NEVER ? failoverEnd : Math.clamp(step.restored(), failoverEnd, step.next());
-        for (Wait hole : holes(writes.sending, end)) {
-            stall = Range.upTo(Range.between(hole.from(), hole.to()), Lack.WRITER)
-                    .max(stall);
+        for (Wait hole : holes(writes.sending, Math.clamp(failover.returnEnd(), end, step.next()))) {
+            if (hole.from() < end || hole.to() < step.next()) {
+                stall = Range.upTo(Range.between(hole.from(), hole.to()), Lack.WRITER)
+                        .max(stall);
+            }
         }
     }
 
@@ -266,8 +277,10 @@ final class WriteFigures {
     /** Only the partitions that the fault has affected count. */
     Range firstWritable() {
         Range bound = firstOfStalled.orElse(allWritable);
+        long watched = Math.min(
+                bound.most(), unwritableFor(failover.recovery().unwritable().getMin()));
         return new Range(
-                leastOfFirst == NEVER ? 0 : Math.min(leastOfFirst, bound.least()),
+                Math.max(watched, leastOfFirst == NEVER ? 0 : Math.min(leastOfFirst, bound.least())),
                 bound.most(),
                 bound.isClose() ? Lack.PARTITIONS : bound.lack());
     }

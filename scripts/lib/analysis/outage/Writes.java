@@ -64,6 +64,19 @@ public final class Writes {
                 .map(this::silenceIn)
                 .toList()
                 .forEach(silences -> silences.forEach(all::add));
+
+        // A record can fail before the client has chosen its partition.
+        all.waits().stream()
+                .filter(this::isInNoPartition)
+                .toList()
+                .forEach(wait -> trackOf(Gap.UNKNOWN).add(wait));
+    }
+
+    private boolean isInNoPartition(Wait ofAll) {
+        return partitions.values().stream()
+                .flatMap(track ->
+                        track.after(ofAll.to() - Wait.MIN_STALL_MICROS).stream().limit(1))
+                .noneMatch(wait -> wait.from() <= ofAll.from() + Wait.MIN_STALL_MICROS);
     }
 
     private void addWriter(List<Coverage> intervals) {

@@ -118,10 +118,9 @@ public final class StallMeter {
     /** The partition is negative if the client rejected the record before it had chosen one. */
     public synchronized void failed(int partition, long sentNanos, long nowNanos) {
         noteWait(sentNanos, nowNanos);
-        all.failedNanos = Math.min(all.failedNanos, sentNanos);
+        all.failed(sentNanos, nowNanos);
         if (partition >= 0) {
-            Lane lane = laneOf(partition);
-            lane.failedNanos = Math.min(lane.failedNanos, sentNanos);
+            laneOf(partition).failed(sentNanos, nowNanos);
         }
     }
 
@@ -198,20 +197,27 @@ public final class StallMeter {
         }
 
         oldestSends.keySet().stream().filter(partition -> partition >= 0).forEach(this::laneOf);
-        Map<Integer, Long> starts = new TreeMap<>();
-        for (Lane lane : lanesAndAll()) {
-            long sentNanos = Math.min(lane.failedNanos, oldestSends.getOrDefault(lane.partition, NEVER));
-            starts.put(lane.partition, Math.max(lane.lastAckNanos, sentNanos));
-        }
-        starts.put(Stall.UNKNOWN_PARTITION, startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)));
-
         List<Stall> waiting = new ArrayList<>();
-        starts.forEach((partition, start) -> {
-            if (start != NEVER && nowNanos - counted(start, nowNanos) >= MIN_STALL_NANOS) {
-                waiting.add(stall(partition, counted(start, nowNanos), nowNanos, false));
-            }
-        });
+        addIfStall(
+                Stall.UNKNOWN_PARTITION,
+                startInUnknownLane(oldestSends.get(Stall.UNKNOWN_PARTITION)),
+                nowNanos,
+                waiting);
+        for (Lane lane : lanesAndAll()) {
+            long oldestNanos = oldestSends.getOrDefault(lane.partition, NEVER);
+
+            // Once the last record has failed, nothing shows whether the partition is still stalled.
+            boolean mayWait = oldestNanos != NEVER || oldestSends.containsKey(Stall.UNKNOWN_PARTITION);
+            long fromNanos = Math.max(lane.lastAckNanos, Math.min(lane.failedNanos, oldestNanos));
+            addIfStall(lane.partition, fromNanos, mayWait ? nowNanos : lane.lastFailureNanos, waiting);
+        }
         return waiting;
+    }
+
+    private void addIfStall(int partition, long fromNanos, long toNanos, List<Stall> waiting) {
+        if (fromNanos != NEVER && toNanos - counted(fromNanos, toNanos) >= MIN_STALL_NANOS) {
+            waiting.add(stall(partition, counted(fromNanos, toNanos), toNanos, false));
+        }
     }
 
     private static boolean isDone(Cohort cohort, long nowNanos) {
@@ -231,7 +237,8 @@ public final class StallMeter {
     }
 
     private void noteWait(long sentNanos, long nowNanos) {
-        if (nowNanos - sentNanos > slowestNanos) {
+        boolean mayBeStarting = all.lastAckNanos == LONG_AGO && nowNanos - sentNanos <= MAX_START_NANOS;
+        if (nowNanos - sentNanos > slowestNanos && !mayBeStarting) {
             slowestNanos = Math.max(slowestNanos, nowNanos - counted(sentNanos, nowNanos));
         }
     }
@@ -270,6 +277,7 @@ public final class StallMeter {
         /** When the oldest record was sent that has failed since the last acknowledgement. */
         private long failedNanos = NEVER;
 
+        private long lastFailureNanos;
         private long spanStartNanos = NEVER;
 
         // This is the latest silence that could contain a stall, and the part of it in which a record has waited.
@@ -306,6 +314,11 @@ public final class StallMeter {
             lastAckNanos = Math.max(lastAckNanos, nowNanos);
             newestAckedSendNanos = Math.max(newestAckedSendNanos, sentNanos);
             failedNanos = NEVER;
+        }
+
+        void failed(long sentNanos, long nowNanos) {
+            failedNanos = Math.min(failedNanos, sentNanos);
+            lastFailureNanos = nowNanos;
         }
 
         private void measureSilence() {

@@ -85,13 +85,123 @@ class GateEvidenceTest extends OutageEvents {
         assertGate("slowest-record=7s", Cli.OK, "PASS");
     }
 
+    private void member(int at, String type, Object... fields) {
+        event(at, "resilient-consumer", type, fields).with("group", "g", "member", "m");
+    }
+
+    private void join(int at) {
+        member(at, "member", "state", "start");
+        member(at + 1, "assignment", "change", "assigned", "partitions", List.of(0));
+    }
+
+    private void process(int offset, int sent, int at) {
+        member(at, "processed", "topic", "t", "partition", 0, "offset", offset, "records", 1);
+        with("from", time(at), "sent", time(sent));
+    }
+
     @Test
-    void aConsumersStallMissesTheLimitOfStalls() throws Exception {
-        soundRun().event(100, "resilient-consumer", "assignment", "group", "g", "member", "m");
-        with("change", "assigned", "partitions", List.of(0));
-        event(14_000, "resilient-consumer", "processed", "group", "g", "member", "m", "topic", "t", "partition", 0);
-        with("offset", 1_000, "records", 1, "from", time(14_000), "sent", time(5_000));
+    void aConsumersStallCountsEvenIfTheGroupRunsAgainLater() throws Exception {
+        soundRun();
+        join(100);
+        process(1_000, 5_000, 14_000);
+        member(15_000, "member", "state", "end");
+        join(30_000);
 
         assertGate("stall=4s", Cli.MISSED, "9.00 s in the consumer group g.");
+        assertGate("slowest-record=4s", Cli.MISSED, "9.00 s");
+    }
+
+    @Test
+    void aRecordThatIsNeverProcessedIsTheSlowest() throws Exception {
+        soundRun();
+        join(100);
+        process(5, 300, 310);
+
+        assertGate("slowest-record=10s", Cli.MISSED, "at least 19.");
+    }
+
+    @Test
+    void aGroupThatProcessesNothingProvesNothing() throws Exception {
+        soundRun();
+        join(100);
+        member(20_000, "member", "state", "end");
+
+        assertGate("stall=4s", Cli.INCOMPLETE, "Keep the consumers running");
+    }
+
+    @Test
+    void aGroupThatLeavesDuringTheFailoverProvesNothing() throws Exception {
+        soundRun();
+        join(100);
+        process(1_000, 4_900, 4_910);
+        member(6_000, "member", "state", "end");
+        join(19_000);
+        process(1_001, 5_000, 19_010);
+
+        assertGate("stall=4s", Cli.INCOMPLETE, "Keep the consumers running");
+    }
+
+    @Test
+    void aLostLineOfAConsumerIsNoStall() throws Exception {
+        soundRun();
+        join(100);
+        with("process", "c", "line", 1);
+        process(1_000, 5_000, 14_000);
+        with("process", "c", "line", 90);
+
+        assertGate("stall=4s", Cli.INCOMPLETE, "Some lines are missing");
+    }
+
+    @Test
+    void aWatcherOfAnotherTopicDoesNotShowTheRecovery() throws Exception {
+        soundRun().led(0, 0, 1, 1, 1).with("topic", "other", "replicas", List.of(1));
+
+        assertGate("in-sync=1s,leaders=1s", Cli.INCOMPLETE, "can't prove in-sync=1s, leaders=1s");
+    }
+
+    @Test
+    void aStallOfRecordsWithoutAPartitionCounts() throws Exception {
+        soundRun().stall(-1, 21_000, 51_000).with("writer", "w", "ended", true);
+
+        assertGate("stall=4s", Cli.MISSED, "30.00 s");
+    }
+
+    @Test
+    void aPauseOfTheWriterWhileTheNodeReturnsMayHideAStall() throws Exception {
+        soundRun().events.removeIf(event -> event.get("ts").toString().matches(".*:00:1[3-8]\\..*"));
+
+        assertGate("stall=4s", Cli.INCOMPLETE, "between 3.00 s and 6.10 s");
+    }
+
+    @Test
+    void aNodeThatStopsMayCauseItsStallAfterTheWriterHasEnded() throws Exception {
+        flow(0, 0, 9_000, 100).fault(5_000, 2, "stop");
+
+        assertGate("all-writable=1s", Cli.INCOMPLETE, "Keep a writer sending");
+    }
+
+    /** Only the first of two partitions gets records. Both list the killed node until 9 s after the fault. */
+    private void watchTwoPartitions() {
+        led(0, 0, 1, 1, 1, 2, 3).led(0, 1, 3, 1, 1, 2, 3).fault(5_000, 2, "kill");
+        led(14_000, 0, 1, 1, 1, 3)
+                .led(14_000, 1, 3, 1, 1, 3)
+                .flow(0, 0, 5_000, 100)
+                .flow(0, 14_100, 20_000, 100);
+    }
+
+    @Test
+    void anUnwrittenPartitionWaitsForItsLeaderToo() throws Exception {
+        watchTwoPartitions();
+        ack(0, 5_000, 14_050);
+
+        assertGate("first-writable=8s", Cli.MISSED, "first-writable=8s was missed");
+    }
+
+    @Test
+    void aWriterThatNeedsNoFollowerDoesNotWaitForAnUnwrittenPartition() throws Exception {
+        watchTwoPartitions();
+        flow(0, 5_000, 14_100, 100);
+
+        assertGate("stall=2s", Cli.INCOMPLETE, "between 0.00 s and 9.00 s");
     }
 }

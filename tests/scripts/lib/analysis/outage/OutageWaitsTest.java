@@ -67,9 +67,9 @@ class OutageWaitsTest extends OutageEvents {
         Outage o = only();
         assertEquals(List.of(false), o.partitions().stream().map(Gap::ended).toList());
         assertEquals(
-                "150 - - - - 18855",
+                "150 - - - - 17850",
                 phases(o.worst()),
-                "since its first message, 900, until the producer's last sign, 19905");
+                "since its first message, 900, until its last one expires, 18900");
         assertNull(o.moments().lastAck());
         noted(o, "Writes were still stalled on 1 of 2 partitions");
     }
@@ -102,7 +102,7 @@ class OutageWaitsTest extends OutageEvents {
     @Test
     void aMessageThatTheEndOfTheProducerCutsOffIsNoOutage() throws Exception {
         Outage o = healthy()
-                .fault(1050, 3, "stop")
+                .fault(1050, 3, "kill")
                 .flow(0, 1100, 5000, 100)
                 .flow(1, 1150, 5000, 100)
                 .expired(0, 5000, 5010)
@@ -137,7 +137,7 @@ class OutageWaitsTest extends OutageEvents {
         Outage first = outages.get(0), second = outages.get(1);
         assertNull(
                 first.moments().elected(), "node 1 was still the active controller when the next fault came: " + first);
-        assertEquals("50 - - - - " + (109_505 - 1050), phases(first.partitions().get(0)));
+        assertEquals("50 - - - - " + (108_000 - 1050), phases(first.partitions().get(0)));
         assertFalse(
                 first.notes().stream().anyMatch(n -> n.contains("quorum was lost")),
                 first.notes().toString());

@@ -254,7 +254,7 @@ class OutagesTest extends OutageEvents {
                 .ack(1, 20_100, 20_107)
                 .seen();
         assertNull(seen.outages().get(0).worst());
-        noted(seen.outages().get(0), "got few or no records");
+        noted(seen.outages().get(0), "No writer was sending");
         assertNull(seen.outages().get(0).moments().firstAck());
         assertEquals(0, seen.availability().share());
     }

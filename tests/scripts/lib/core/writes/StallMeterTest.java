@@ -64,7 +64,7 @@ class StallMeterTest {
         meter.failed(1, 200 * MS, 1_200 * MS);
         ack(0, 4_000, 4_005);
 
-        assertEquals(List.of("-1: 100-4005", "0: 100-4005", "1: 200-5000+"), stallsUntil(5_000));
+        assertEquals(List.of("-1: 100-4005", "0: 100-4005", "1: 200-1200+"), stallsUntil(5_000));
     }
 
     @Test
@@ -133,8 +133,11 @@ class StallMeterTest {
     @CsvSource({"3000, 0", "6000, 2"})
     void onlyAShortWaitForTheFirstAcknowledgementIsTheStartOfTheClient(long firstAckMs, int expected) {
         meter = StallMeter.recorded(0, () -> resumedNanos);
-        ack(0, 0, firstAckMs);
+        StallMeter.Cohort first = meter.sent(0, 0);
+        assertEquals(Duration.ZERO, meter.report(2_000 * MS).slowest());
 
+        first.leave();
+        ack(0, 0, firstAckMs);
         assertEquals(expected, stallsUntil(firstAckMs).size());
     }
 

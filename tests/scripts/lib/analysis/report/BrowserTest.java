@@ -107,7 +107,9 @@ class BrowserTest {
     @Test
     void theMainThingIsOnTopAndTheRestIsFolded() throws Exception {
         show(page, 1440, false);
-        assertEquals("Nothing was lost. All 388 acknowledged records are in the log.", browser.text("h1"));
+        assertEquals(
+                "Nothing was lost. All 388 acknowledged records are in the log. The check covered critical_data.",
+                browser.text("h1"));
         assertEquals("388 of 388 records found in critical_data", browser.text(".checks li"));
         browser.js("document.getElementById('more').open = false");
         assertEquals(false, browser.js("return document.querySelector('.figures').checkVisibility()"));
@@ -143,9 +145,16 @@ class BrowserTest {
         for (String panel : PANELS) assertTrue(drawn(panel) > 800, panel + " is empty: " + drawn(panel) + " pixels");
         assertTrue(browser.number("return curvePlot.data[0].length") > 20, "percentiles");
         String faults = browser.text(".faults tbody");
-        for (String s : List.of("kill node 1", "12:00:10.000", "+2.0 s", "+5.5 s", "+5.6 s", "+10.0 s", "+12.0 s"))
-            assertTrue(faults.contains(s), s + " in " + faults);
-        assertTrue(browser.text(".phases tbody").contains("5.7 s"), browser.text(".phases tbody"));
+        for (String s : List.of(
+                "kill node 1",
+                "12:00:10.000",
+                "+2.0 s",
+                "+5.5 s",
+                "12:00:15.450",
+                "12:00:15.500",
+                "+10.0 s",
+                "+12.0 s")) assertTrue(faults.contains(s), s + " in " + faults);
+        assertTrue(browser.text(".phases tbody").contains("5.6 s"), browser.text(".phases tbody"));
     }
 
     /** Uses the events that outages emits, which are those at the end of a lab's stream. */
@@ -159,7 +168,7 @@ class BrowserTest {
         for (int width : new int[] {1440, 900, 390}) {
             show(apart, width, false);
             String phases = browser.text(".phases tbody");
-            for (String s : List.of("kill node 1", "critical_data-1", "2.0 s", "5.7 s"))
+            for (String s : List.of("kill node 1", "critical_data-0", "2.0 s", "5.6 s"))
                 assertTrue(phases.contains(s), s + " in " + phases);
             assertEquals(width, browser.number("return document.documentElement.scrollWidth"));
         }
@@ -180,7 +189,7 @@ class BrowserTest {
         assertEquals("4 of 6 \u00b7 2 of 2 partitions under-replicated \u00b7 0 offline", said("isr"));
         assertEquals("controller 2, epoch 4 \u00b7 node 1 down", said("nodes"));
         assertEquals(
-                "0 in this second \u00b7 2.6 s first acknowledgement \u00b7 5.7 s write stall starting at"
+                "0 in this second \u00b7 2.5 s first acknowledgement \u00b7 5.6 s write stall starting at"
                         + " 12:00:09.850",
                 said("rate"));
         assertTrue(said("parts").contains("2 stalled (critical_data-0, critical_data-1)"), said("parts"));
@@ -238,6 +247,8 @@ class BrowserTest {
     @Test
     void whatIsShownEndsWithTheLastClient() throws Exception {
         PlantedRun run = PlantedRun.controllerKilled();
+        String start = run.ts(4);
+        run.events.removeIf(event -> event.get("type").equals("ack") && start.compareTo((String) event.get("ts")) > 0);
         run.producer(4, "start", "p").producer(26, "end", "p").delivery("pass", 388, 0);
         run.with("ts", run.ts(90));
         show(report("long", run.lines()), 1440, false);

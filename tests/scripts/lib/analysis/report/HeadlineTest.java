@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.common.Node;
@@ -23,6 +24,9 @@ class HeadlineTest {
     private static Browser browser;
 
     private final ReportRun run = new ReportRun("run");
+
+    /** The times of each producer's start and of its coverage events. */
+    private final Map<String, List<Instant>> reportTimes = new HashMap<>();
 
     @BeforeAll
     static void open() throws Exception {
@@ -47,8 +51,41 @@ class HeadlineTest {
         event(began, "producer", "state", "start", "producer", id, "topic", "t");
         Instant end = Instant.now().minusMillis((long) (silentSeconds * 1000));
         for (Instant at = began; at.isBefore(end); at = at.plusMillis(100)) {
-            event(at, "ack", "topic", "t", "partition", 0, "seq", 1, "latencyUs", 5000, "producer", id);
+            event(at, "ack", "topic", "t", "partition", 0, "seq", 1, "latencyUs", 5000, "producer", id, "writer", id);
         }
+
+        Instant from = reportTimes
+                .computeIfAbsent(id, _ -> new ArrayList<>(List.of(began)))
+                .getLast();
+        long lastAckMs = Duration.between(from, end).toMillis();
+        report(id, "acknowledged", lastAckMs < 0 ? List.of() : List.of(List.of(0, 0, lastAckMs)));
+    }
+
+    /** Adds a producer whose records have waited for the last five seconds, and returns since when. */
+    private Instant stalledProducer(String id, Instant began) {
+        Instant since = Instant.now().minusSeconds(5);
+        producer(id, began, 5);
+        reportStall(id, since);
+        return since;
+    }
+
+    private void reportStall(String id, Instant since) {
+        long ms = Duration.between(since, Instant.now()).toMillis();
+        report(id, "waiting", PlantedStall.ofAllPartitions(PlantedEvents.UTC.format(since), ms));
+    }
+
+    /** Adds a producer's next coverage event, which has this value in one field. */
+    private void report(String id, String field, Object value) {
+        List<Instant> times = reportTimes.get(id);
+        Instant now = Instant.now();
+        long ms = Duration.between(times.getLast(), now).toMillis();
+
+        List<Object> fields = new ArrayList<>(List.of("writer", id, "topic", "t", "number", times.size()));
+        fields.addAll(List.of("from", PlantedEvents.UTC.format(times.getLast()), "ms", ms, "last", false));
+        fields.addAll(List.of("partitions", 1, "slowestMs", 5, "stalls", 0));
+        fields.addAll(List.of("acknowledged", List.of(), "waiting", List.of(), field, value));
+        event(now, "coverage", fields.toArray());
+        times.add(now);
     }
 
     private void healthy(Instant at) {
@@ -82,6 +119,14 @@ class HeadlineTest {
         }
     }
 
+    /** Keeps reporting a stall until the open page shows it. */
+    private void awaitStall(String producerId, Instant since) throws Exception {
+        TestCluster.await("the stall", () -> {
+            reportStall(producerId, since);
+            return browser.text("h1").startsWith("No write acknowledged for ");
+        });
+    }
+
     private Runnable writing(String producerId) {
         return () -> producer(producerId, Instant.now().minusMillis(300), 0);
     }
@@ -111,15 +156,33 @@ class HeadlineTest {
     void itIsNotGreenWhileNoWriteIsAcknowledged() throws Exception {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
-        producer("p1", began, 5);
+        Instant since = stalledProducer("p1", began);
         awaitShown(
-                () -> healthy(Instant.now()),
+                () -> reportStall("p1", since),
                 "verdict fail | No write acknowledged for ",
                 "Node 2 is the active controller in epoch 7. 48 of 48 replicas are in sync");
         producer("p2", began, 0);
-        awaitShown(writing("p2"), "verdict incomplete | 1 of 2 producers has received no acknowledgement for ");
+        awaitShown(
+                () -> {
+                    reportStall("p1", since);
+                    writing("p2").run();
+                },
+                "verdict incomplete | Some writes have been waiting for ");
+        report("p1", "last", true);
         event(Instant.now(), "producer", "state", "end", "producer", "p1", "topic", "t");
         awaitShown(writing("p2"), "verdict pass | Writes are being acknowledged.");
+    }
+
+    /** The events lie in the future, so that the report is current however slow the test is. */
+    @Test
+    void writesAreStalledWhileALoadTestReportsAStall() throws Exception {
+        PlantedRun planted = new PlantedRun(Instant.now().plusSeconds(3600), "en").controller(0, 2, 7);
+        PlantedStall.lasting(planted, "perf", 10, 30).events.forEach(run);
+
+        String shown = shown();
+
+        assertShows(shown, "verdict fail | No write acknowledged for 20.0\u00a0s.");
+        assertFalse(browser.text("body").contains("no events from a producer"), browser.text("body"));
     }
 
     /** On a busy machine, events may come late: the writes go on, and the count of them grows. */
@@ -127,15 +190,15 @@ class HeadlineTest {
     void nothingIsRedWhileTheCountGrows() throws Exception {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
-        producer("p1", began, 9);
+        Instant since = stalledProducer("p1", began);
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
-            assertTrue(browser.text("h1").startsWith("No write acknowledged for "), browser.text("h1"));
+            awaitStall("p1", since);
             TestCluster.await("the next events", () -> {
                 producer("p1", Instant.now().minusMillis(7_300), 7);
                 return browser.text("h1").equals("Writes are being acknowledged.");
             });
-            TestCluster.await("silence", () -> browser.text("h1").startsWith("No write acknowledged for "));
+            awaitStall("p1", since);
         }
     }
 
@@ -144,9 +207,10 @@ class HeadlineTest {
     void theClockStandsStillWhileTheDataIsLate() throws Exception {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
-        producer("p1", began, 5);
+        Instant since = stalledProducer("p1", began);
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
+            awaitStall("p1", since);
             browser.js("window.fetch = () => new Promise(() => window.isBlocked = true)");
 
             // The page loads one response at a time, so no earlier request can still bring data after this one.
@@ -192,26 +256,32 @@ class HeadlineTest {
     }
 
     @Test
-    void theClockRunsBetweenEventsAndStopsWithTheRun() throws Exception {
+    void theStallGrowsWithEachReportAndEndsWithTheRun() throws Exception {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
-        producer("p1", began, 5);
+        Instant since = stalledProducer("p1", began);
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
+            awaitStall("p1", since);
             String first = browser.text("h1");
-            TestCluster.await("another second", () -> !browser.text("h1").equals(first));
-            assertTrue(verdict().matches(".*\\| No write acknowledged for \\d+\u00a0s\\. \\|.*"), verdict());
+            TestCluster.await("a longer stall", () -> {
+                reportStall("p1", since);
+                return !browser.text("h1").equals(first);
+            });
+            assertTrue(verdict().matches(".*\\| No write acknowledged for \\d+\\.\\d\u00a0s\\. \\|.*"), verdict());
             event(Instant.now(), "verdict", "verdict", "pass", "topic", "t", "acknowledged", 151, "lost", 0);
         }
         TestCluster.await("its end", () -> browser.text("#state").startsWith("The run has ended."));
-        assertEquals("Nothing was lost. All 151 acknowledged records are in the log.", browser.text("h1"));
+        assertEquals(
+                "Nothing was lost. All 151 acknowledged records are in the log. The check covered t.",
+                browser.text("h1"));
     }
 
     /** The events lie in the future, so that the page's clock stands at the last one however slow the test is. */
     @Test
     void writesCountOnlyIfTheyWereSentAfterTheFault() throws Exception {
         PlantedRun planted = new PlantedRun(Instant.now().plusSeconds(3600), "en").boot("fast", "all", 0);
-        planted.events.forEach(run);
+        PlantedStall.withoutRecords(planted, 9, 9.05).events.forEach(run);
         assertShows(shown(), "verdict none | Waiting for the first acknowledgement.");
 
         planted.events.clear();
@@ -234,10 +304,10 @@ class HeadlineTest {
                 shown(), "verdict fail | The quorum is lost", "Waiting to see whether new writes are acknowledged.");
 
         planted.events.clear();
-        planted.controller(24.3, -1, -1).events.forEach(run);
+        PlantedStall.lasting(planted, "resilient-producer", 19.3, 24.3).events.forEach(run);
         assertShows(
                 shown(),
-                "| No write acknowledged for 5\u00a0s. | Only 1 of 3 controllers is responding, so there is no"
+                "| No write acknowledged for 5.0\u00a0s. | Only 1 of 3 controllers is responding, so there is no"
                         + " quorum.");
     }
 

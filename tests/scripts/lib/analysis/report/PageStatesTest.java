@@ -116,21 +116,24 @@ class PageStatesTest {
     /** Maps the name of each final state to the runs that its report shows. */
     static Map<String, List<ReportRun>> finishedRuns(String language, Path directory) throws Exception {
         Map<String, List<ReportRun>> pages = new LinkedHashMap<>();
-        pages.put("passed", List.of(passedRun(language).writeAndRead(directory.resolve("passed"))));
-        pages.put("lost", List.of(runWithDataLoss(language).writeAndRead(directory.resolve("slower"))));
+        pages.put("passed", List.of(passedRun(language).inOrder().writeAndRead(directory.resolve("passed"))));
+        pages.put("lost", List.of(runWithDataLoss(language).inOrder().writeAndRead(directory.resolve("slower"))));
 
         String abortMessage = language.equals("ru")
                 ? "\u041f\u0440\u0435\u0440\u0432\u0430\u043d\u043e \u043d\u0430 \u0448\u0430\u0433\u0435" + " 3."
                 : "Interrupted in step 3: nothing is proved.";
-        pages.put("incomplete", List.of(incompleteRun(language).writeAndRead(directory.resolve("incomplete"))));
+        pages.put(
+                "incomplete", List.of(incompleteRun(language).inOrder().writeAndRead(directory.resolve("incomplete"))));
         PlantedRun interrupted = startRun(language, 0).writes(10).kill(1, 11).writes(2);
         pages.put(
                 "interrupted",
-                List.of(interrupted.aborted(abortMessage).writeAndRead(directory.resolve("interrupted"))));
+                List.of(interrupted.aborted(abortMessage).inOrder().writeAndRead(directory.resolve("interrupted"))));
 
-        pages.put("power cut", List.of(runWithPowerCut(language).writeAndRead(directory.resolve("power-cut"))));
         pages.put(
-                "members killed", List.of(runWithKilledConsumer(language).writeAndRead(directory.resolve("members"))));
+                "power cut", List.of(runWithPowerCut(language).inOrder().writeAndRead(directory.resolve("power-cut"))));
+        pages.put(
+                "members killed",
+                List.of(runWithKilledConsumer(language).inOrder().writeAndRead(directory.resolve("members"))));
 
         PlantedRun dedicated = startRun(language, 3)
                 .writes(10)
@@ -140,7 +143,7 @@ class PageStatesTest {
                 .writes(9);
         pages.put(
                 "dedicated controllers",
-                List.of(dedicated.finishWithChecks(0, 0).writeAndRead(directory.resolve("dedicated"))));
+                List.of(dedicated.finishWithChecks(0, 0).inOrder().writeAndRead(directory.resolve("dedicated"))));
 
         pages.put(
                 "compared",
@@ -150,14 +153,12 @@ class PageStatesTest {
 
     /** Maps the name of each live state to a run that is still in progress. */
     static Map<String, ReportRun> runsInProgress(String language) {
-        Instant start = Instant.now().minusSeconds(33);
-        ReportRun blocked = new PlantedRun(start, language)
-                .boot("default", "all", 0)
-                .writes(18)
-                .kill(1, 0)
+        // These events lie in the future, so that the writer's report is current however slow the test is.
+        PlantedRun stalled = new PlantedRun(Instant.now().plusSeconds(3600), language).boot("default", "all", 0);
+        ReportRun blocked = PlantedStall.lasting(stalled.writes(18).kill(1, 0), "resilient-producer", 27, 33)
                 .toLiveRun();
 
-        PlantedRun frozen = new PlantedRun(start, language).boot("default", "all", 0);
+        PlantedRun frozen = new PlantedRun(Instant.now().minusSeconds(33), language).boot("default", "all", 0);
         frozen.writes(8).kill(1, 9).loseQuorum(2);
         ReportRun quorumLost = frozen.toLiveRun();
         quorumLost.cluster(HeadlineTest.cluster(frozen.ts(26.5), false));
@@ -187,7 +188,7 @@ class PageStatesTest {
                 "members killed", "Nothing was lost\\. All 1,000,\\d+ acknowledged records are in the log\\.",
                 "dedicated controllers", "Nothing was lost\\. All 1,000,\\d+ acknowledged records are in the log\\.",
                 "compared", "These runs differ in timeouts \\(default; fast\\) and acks \\(all; 1\\)\\.",
-                "writes blocked", "No write acknowledged for \\d+ s\\.",
+                "writes blocked", "No write acknowledged for 6\\.0 s\\.",
                 "quorum lost", "The quorum is lost\\. Nodes 2, 3 are down\\.");
 
         for (Map.Entry<String, List<ReportRun>> page :

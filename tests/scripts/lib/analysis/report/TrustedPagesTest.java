@@ -321,9 +321,15 @@ class TrustedPagesTest {
                 .orElse(Double.NaN);
     }
 
-    /** Checks the chart of the whole run, in which the stall is narrower than a pixel, and then zooms in. */
-    private static void assertStallIsDrawn(String chart, double from, double to, double usualRate) throws IOException {
-        double tolerance = usualRate / 10;
+    /**
+     * Checks the chart of the whole run, in which the stall is narrower than a pixel, and then zooms in.
+     *
+     * @param rateBefore the mean rate of the interval in which the stall begins, since no other rate was measured
+     * @param rateAfter the mean rate of the interval in which it ends
+     */
+    private static void assertStallIsDrawn(String chart, double from, double to, double rateBefore, double rateAfter)
+            throws IOException {
+        double tolerance = rateBefore / 5;
         double lowest = browser.number("""
             const [kind, t] = arguments;
             return Math.min(...[-7, 0, 7].flatMap(offset => lineValues(chart(kind), t + offset)));
@@ -333,8 +339,8 @@ class TrustedPagesTest {
         browser.js("zoom(arguments[0] - 10, arguments[1] + 10)", from, to);
         assertEquals(0, drawnRate(chart, from + 0.1), tolerance, "at the start of the stall");
         assertEquals(0, drawnRate(chart, to - 0.1), tolerance, "at the end of the stall");
-        assertTrue(drawnRate(chart, from - 0.1) > usualRate / 2, "before the stall");
-        assertTrue(drawnRate(chart, to + 0.1) > usualRate / 2, "after the stall");
+        assertEquals(rateBefore, drawnRate(chart, from - 0.1), tolerance, "before the stall");
+        assertEquals(rateAfter, drawnRate(chart, to + 0.1), tolerance, "after the stall");
     }
 
     @Test
@@ -352,7 +358,7 @@ class TrustedPagesTest {
 
         assertEquals(Double.NaN, drawnRate("load", 6030));
         assertEquals(1000, drawnRate("load", 5900), 100);
-        assertStallIsDrawn("load", 4000.5, 4003.5, 1000);
+        assertStallIsDrawn("load", 4000.5, 4003.5, 500, 500);
     }
 
     /** The stall begins and ends in the middle of the two-second bins. */
@@ -366,7 +372,7 @@ class TrustedPagesTest {
         }
         openReport(save(run.stall(-1, 4000.75, 4003.75).producer(TWO_HOURS, "end", "p"), "run"));
 
-        assertStallIsDrawn("rate", 4000.75, 4003.75, 2);
+        assertStallIsDrawn("rate", 4000.75, 4003.75, 1, 0.5);
     }
 
     /** Both producers stall after 4,000 seconds, but only the first one does after 5,000. */
@@ -384,7 +390,7 @@ class TrustedPagesTest {
         run.stall(-1, 4000.75, 4003.75).stall(-1, 4000.75, 4003.75).stall(-1, 5000.75, 5003.75);
         openReport(save(run.producer(TWO_HOURS, "end", "p").producer(TWO_HOURS, "end", "q"), "run"));
 
-        assertStallIsDrawn("rate", 4000.75, 4003.75, 4);
+        assertStallIsDrawn("rate", 4000.75, 4003.75, 2, 1);
 
         browser.js("zoom(4990, 5010)");
         for (double at = 5000.9; at < 5003.7; at += 0.2) {

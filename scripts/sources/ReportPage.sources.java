@@ -6,7 +6,6 @@
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
-//FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/cluster-figures.js=../lib/analysis/report/web/cluster-figures.js
 //FILES report/cluster.css=../lib/analysis/report/web/cluster.css
 //FILES report/colours.css=../lib/analysis/report/web/colours.css

@@ -142,7 +142,9 @@ public final class PageData {
     private void overview() {
         boolean isEmpty = run.events == 0 && source.cluster() == null;
         page.put("name", source.name());
-        page.put("t0", isEmpty ? 0.0 : run.from / 1e3);
+        page.put("t0", isEmpty ? 0.0 : run.alignedAtUs.orElse(run.from) / 1e3);
+        page.put("isAligned", run.alignedAtUs.isPresent());
+        page.put("begin", isEmpty ? 0.0 : run.seconds(run.from));
         page.put("end", isEmpty ? 0.0 : run.seconds(run.to));
         page.put("events", run.events);
         page.put("damaged", source.damage().lines());

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,7 +43,6 @@ public final class ReportPage {
             "text",
             "model",
             "markers",
-            "align",
             "panels",
             "pen",
             "panels-ruler",
@@ -157,8 +158,7 @@ public final class ReportPage {
             Map<String, String> kind)
             throws IOException {
         ReportTranslator words = wordsOf(runs);
-        List<PageData.OnPage> pages =
-                runs.stream().map(run -> view.apply(run, words)).toList();
+        List<PageData.OnPage> pages = pages(runs, run -> view.apply(run, words));
         String uplot = "/*!\n" + uplot("LICENSE").replace("*/", "") + "*/\n" + uplot("dist/uPlot.iife.min.js");
         String script = resources(SCRIPTS.stream().map(module -> module + ".js").toArray(String[]::new));
         String style = resources("colours.css", "page.css", "top.css", "cluster.css");
@@ -187,6 +187,14 @@ public final class ReportPage {
         return all.toString();
     }
 
+    /** Several runs are laid over each other at their first faults, if each has one. */
+    private static List<PageData.OnPage> pages(List<ReportRun> runs, Function<ReportRun, PageData.OnPage> view) {
+        boolean areAligned = runs.size() > 1
+                && runs.stream().allMatch(run -> run.firstFaultUs().isPresent());
+        runs.forEach(run -> run.alignAt(areAligned ? run.firstFaultUs() : OptionalLong.empty()));
+        return runs.stream().map(view).toList();
+    }
+
     private static String top(List<PageData.OnPage> pages, ReportTranslator words) {
         return new ReportHeader(pages.stream().map(PageData.OnPage::summary).toList(), words).html();
     }
@@ -198,8 +206,7 @@ public final class ReportPage {
     /** Returns what changes of a page that is served. */
     static String liveJson(List<ReportRun> runs) throws IOException {
         ReportTranslator words = wordsOf(runs);
-        List<PageData.OnPage> pages =
-                runs.stream().map(run -> run.forLivePage(words)).toList();
+        List<PageData.OnPage> pages = pages(runs, run -> run.forLivePage(words));
         return json(Map.of("runs", dataOf(pages), "top", top(pages, words), "language", words.language));
     }
 

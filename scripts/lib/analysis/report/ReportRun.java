@@ -19,6 +19,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -33,6 +34,7 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
 import scripts.lib.core.util.Notices;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** A run: its event files and latency files, read as far as they go, and what is kept of them for the page. */
 public final class ReportRun implements Consumer<Map<String, Object>> {
@@ -173,6 +175,15 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     synchronized Optional<OwnPage> ownPage() {
         return model.ownPage.filter(OwnPage::isPresent);
+    }
+
+    synchronized OptionalLong firstFaultUs() {
+        return model.timeline.nodeFaults().stream().mapToLong(InjectedFault::at).findFirst();
+    }
+
+    /** Sets the time that the page shows as second 0. If it is empty, that is the start of the run. */
+    synchronized void alignAt(OptionalLong timeUs) {
+        model.alignedAtUs = timeUs;
     }
 
     synchronized PageData.OnPage forPage(ReportTranslator words) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -91,6 +92,9 @@ final class RunModel {
 
     /** The acks settings of the producers. */
     private final Set<String> ackSettings = new TreeSet<>();
+
+    /** If several runs are compared, their times count from their first faults instead of their starts. */
+    OptionalLong alignedAtUs = OptionalLong.empty();
 
     private OutageAnalysis analysis;
     private long analyzedVersion;
@@ -217,7 +221,7 @@ final class RunModel {
 
     /** Returns a time in seconds of the run, rounded to milliseconds. */
     double seconds(long us) {
-        return Math.round((us - from) / 1e3) / 1e3;
+        return Math.round((us - alignedAtUs.orElse(from)) / 1e3) / 1e3;
     }
 
     /** Errors that differ only in their numbers are of one kind. */

@@ -116,7 +116,6 @@ function showNew(loaded) {
   data = loaded;
   fill('top', parsed(loaded.top ?? ''));
   storyPlaces().forEach((place, i) => views[i] && place.replaceWith(views[i].places.story));
-  prepare();
   assignNodeColours();
   if (data.runs.length !== views.length) {
     build();

@@ -116,7 +116,7 @@ function sourceOf(run) {
 function legend() {
   return [
     translate('web.footer.clocks'),
-    data.aligned
+    data.runs[0].isAligned
       ? translate('web.footer.since-fault')
       : translate('web.footer.since-start'),
     translate('web.footer.stall-definition'),
@@ -128,7 +128,6 @@ function legend() {
 
 function build() {
   readColours();
-  prepare();
   assignNodeColours();
   fillWords();
   document.body.classList.toggle('wide', hasSeveralRuns());
@@ -173,17 +172,13 @@ function showIncident(event) {
   }
   event.preventDefault();
 
-  // The times in the tables are already aligned with the other runs, unlike those in the server's header.
-  const at = Number(link.getAttribute('data-at')) - (data.runs[runOf(link)]?.shifted ?? 0);
+  const at = Number(link.getAttribute('data-at'));
   const seconds = Math.max(2, Number(link.getAttribute('data-seconds')));
   zoom(at - seconds * .15, at + seconds * 1.25);
 
   // The section starts above the pinned ruler, which would cover the first lanes if they were scrolled to the top.
   byId('times').scrollIntoView();
 }
-
-/** Returns the place of the run that an element of the top is about. @param {Element} element */
-const runOf = element => [...byId('top').querySelectorAll('.head')].findIndex(head => head.contains(element));
 
 /** What is folded is printed as well, and folded again. @param {boolean} isPrinted */
 function layOutForPrint(isPrinted) {

@@ -5,8 +5,6 @@ type Span = [from: number, to: number];
 
 interface PageData {
   runs: Run[];
-  /** Whether the runs are laid over each other at their first faults. */
-  aligned: boolean;
   /** Live, the markup of the page's top, and its language. */
   top?: string;
   language?: string;
@@ -25,8 +23,8 @@ interface Run {
   brokeOff: boolean;
   /** The state of a run in progress, or null if the run has ended. */
   pending: Pending | null;
-  /** By how many seconds its times were moved. */
-  shifted: number;
+  /** Whether its times count from its first fault. */
+  isAligned: boolean;
   /** How often each type of event came that the page does not know. */
   undrawn: Record<string, number>;
   /** What is not shown one by one, in words. */

@@ -383,6 +383,24 @@ class BrowserTest {
     }
 
     @Test
+    void aFaultInAComparisonIsShownAtItsAlignedTime() throws Exception {
+        Path earlier = report(
+                "earlier",
+                PlantedRun.controllerKilled().controller(-20, 1, 3).inOrder().lines());
+        Path both = folder.resolve("aligned.html");
+        ReportTest.report(page.getParent(), earlier.getParent(), "--out", both).exits(0);
+        show(both, 1440, false);
+
+        assertEquals("[-10, -30]", "" + browser.js("return data.runs.map(run => run.begin)"));
+        for (String link :
+                List.of(".head:first-child .incidents a", ".head:last-child .incidents a", ".faults button")) {
+            browser.js("zoom(...whole())");
+            browser.click(link);
+            assertEquals(-0.83, scale("rate").get(0), 0.02, link);
+        }
+    }
+
+    @Test
     void severalRunsAreSideBySideWithDifferences() throws Exception {
         List<String> slower = PlantedRun.controllerKilled().lines().stream()
                 .map(l -> l.contains("\"controller\":2") ? l.replace("12:00:12.0", "12:00:14.0") : l)

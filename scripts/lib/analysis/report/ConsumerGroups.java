@@ -149,7 +149,6 @@ final class ConsumerGroups {
             Map<String, Object> page, List<ReportTranslator.Text> summedUp, long end, LongToDoubleFunction seconds) {
         page.put("processed", processed.forPage(seconds));
         page.put("refusedCommits", refusedCommits.forPage(seconds));
-        page.put("groups", groups.keySet());
         List<String> sorted = new ArrayList<>(members);
         sorted.sort(BY_NUMBER);
         if (members.size() == MEMBERS) sorted.add("others");

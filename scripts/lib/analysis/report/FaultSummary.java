@@ -50,7 +50,7 @@ final class FaultSummary {
                 .toList();
         String last = ids.getLast();
         String names = ids.size() == 1
-                ? translator.translate("impact.node", last)
+                ? translator.translate("web.answer.node", last)
                 : translator.translate("impact.nodes", String.join(", ", ids.subList(0, ids.size() - 1)), last);
 
         return faults.stream().allMatch(InjectedFault::endsProcess)

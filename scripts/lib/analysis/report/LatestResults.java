@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
-import scripts.lib.core.events.Event;
 
 /**
  * Keeps the newest result of each check on each subject. A stream may have the results of several runs and topics. They
@@ -19,13 +18,12 @@ import scripts.lib.core.events.Event;
 final class LatestResults {
     private static final int MAX_SUBJECTS = 500;
 
-    private record Entry(CheckResult result, long timeUs, Map<String, Object> scalars) {}
+    private record Entry(CheckResult result, long timeUs) {}
 
     private final Map<Check, Map<Set<String>, Entry>> bySubject = new EnumMap<>(Check.class);
 
     /** A result replaces the older ones whose subjects it covers completely. */
-    void add(CheckResult result, Event event) {
-        long timeUs = event.time();
+    void add(CheckResult result, long timeUs) {
         Set<String> covered = partsOf(result.subject());
         Map<Set<String>, Entry> known = bySubject.computeIfAbsent(result.check(), check -> new LinkedHashMap<>());
         boolean isOutdated = known.entrySet().stream()
@@ -44,7 +42,7 @@ final class LatestResults {
                     .ifPresent(known::remove);
         }
         if (known.size() < MAX_SUBJECTS) {
-            known.put(covered, new Entry(result, timeUs, event.scalars()));
+            known.put(covered, new Entry(result, timeUs));
         }
     }
 
@@ -60,16 +58,6 @@ final class LatestResults {
                 .sorted(Comparator.comparingLong(Entry::timeUs).reversed())
                 .map(Entry::result)
                 .toList();
-    }
-
-    /** Returns the short fields of a result's event, such as its time, which the report's data passes on unread. */
-    Map<String, Object> scalarsOf(CheckResult result) {
-        return entries()
-                .filter(entry -> entry.result.check() == result.check())
-                .filter(entry -> entry.result.subject().equals(result.subject()))
-                .findFirst()
-                .map(Entry::scalars)
-                .orElse(Map.of());
     }
 
     boolean has(Check check) {

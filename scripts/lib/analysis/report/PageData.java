@@ -167,14 +167,8 @@ public final class PageData {
         }
     }
 
-    private Map<String, Object> totals(List<CheckResult> results) {
-        if (results.isEmpty()) {
-            return null;
-        }
-
-        Map<String, Object> totals = new TreeMap<>(run.verdicts.scalarsOf(results.get(0)));
-        totals.putAll(StoredNames.totals(results).asMap());
-        return totals;
+    private static Map<String, Object> totals(List<CheckResult> results) {
+        return results.isEmpty() ? null : StoredNames.totals(results).asMap();
     }
 
     private void controllersAndReplicas() {
@@ -255,7 +249,7 @@ public final class PageData {
                 "restored",
                 restorations.stream()
                         .limit(DRAWN_FAULTS)
-                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
+                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node()))
                         .toList());
 
         int leftOut = Math.max(0, faults.size() - DRAWN_FAULTS) + Math.max(0, restorations.size() - DRAWN_FAULTS);
@@ -307,7 +301,6 @@ public final class PageData {
         }
         Map<String, Object> curve = new LinkedHashMap<>();
         curve.put("n", us.getTotalCount());
-        curve.put("avg", us.getMean() / 1e3);
         curve.put("max", us.getMaxValue() / 1e3);
         curve.put("p", percentiles);
         curve.put("ms", milliseconds);

@@ -16,7 +16,6 @@ import scripts.lib.analysis.outage.Track;
 
 /** Who led each partition, and when it waited, as far as the stream says so. */
 final class PartitionTimelines {
-    static final long NO_LEADER = -1;
     /** Nothing in the stream says who leads now. */
     private static final long NOT_KNOWN = -2;
 

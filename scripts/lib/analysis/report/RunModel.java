@@ -316,7 +316,7 @@ final class RunModel {
     }
 
     private void addResult(CheckResult result, Event event) {
-        verdicts.add(result, event);
+        verdicts.add(result, event.time());
         if (result.check() == Check.DELIVERY) {
             losses.add(event);
             pipeline.addDeliveryVerdict(event);

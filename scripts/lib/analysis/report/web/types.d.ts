@@ -30,9 +30,9 @@ interface Run {
   /** What is not shown one by one, in words. */
   summed: string[];
 
-  verdict: DeliveryVerdict | null;
-  load: LoadVerdict | null;
-  processing: ProcessingVerdict | null;
+  verdict: Totals | null;
+  load: Totals | null;
+  processing: Totals | null;
   lostRecords: LostRecords | null;
 
   writers: Writer[];
@@ -53,7 +53,6 @@ interface Run {
   processed: Bins;
   refusedCommits: Bins;
   records: number;
-  groups: string[];
   members: string[];
   memberFaults: { t: number, member: string, state: string }[];
   longestStall: number;
@@ -164,7 +163,6 @@ type Row<P> = P | string;
 interface Mark {
   t: number;
   node: number;
-  mode: string;
   /** True if the process keeps running during the fault. */
   isRunning?: boolean;
   isPowerLoss?: boolean;
@@ -182,10 +180,7 @@ type Moment = 'at' | 'restored' | 'elected' | 'firstAck' | 'allAck' | 'inSync';
 /** What a fault cost: when something happened, where it did. */
 interface FaultCost extends Partial<Record<Moment, number>> {
   at: number;
-  /** Its number, or the links that were cut or slowed. */
-  node: number | string;
   name: string;
-  mode: string;
   /** False only where it is known that the node has none. */
   hasReplicas: boolean;
   /** Remarks of outages, by their keys. */
@@ -236,7 +231,6 @@ interface LoadWindows {
 /** Percentiles and their milliseconds. */
 interface Curve {
   n: number;
-  avg: number;
   max: number;
   p: number[];
   ms: number[];
@@ -257,32 +251,8 @@ interface DrawnCurve {
 
 type Outcome = 'pass' | 'fail' | 'incomplete';
 
-/** What check-delivery found out: how often each of ANOMALIES, and what it rests on. */
-interface DeliveryVerdict extends Record<string, any> {
-  verdict: Outcome;
-  topic?: string;
-  acknowledged: number;
-  read: number;
-  /** Why it is incomplete. */
-  incomplete?: string[];
-}
-
-interface LoadVerdict {
-  verdict: Outcome;
-  topic: string;
-  acknowledged: number;
-  found: number;
-  lost: number;
-  inconsistent?: number;
-}
-
-interface ProcessingVerdict {
-  verdict: Outcome;
-  /** Null: only what the group committed was seen. */
-  processed?: number;
-  skipped?: number;
-  processedTwice?: number;
-}
+/** The counts of a check, by the names of their fields in its event. A count that the check lacks is absent. */
+type Totals = Record<string, number>;
 
 interface ClusterState {
   runtime: string | null;

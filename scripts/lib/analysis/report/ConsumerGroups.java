@@ -16,6 +16,7 @@ import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import scripts.lib.analysis.events.RunEvent;
+import scripts.lib.analysis.outage.Wait;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.faults.model.MemberFault;
@@ -67,12 +68,12 @@ final class ConsumerGroups {
         private int assigned;
 
         /** Returns the times in which not every partition had an owner, the last one until the end if it has none. */
-        private Stream<LongestGaps.Gap> rebalances(long end) {
-            Stream<LongestGaps.Gap> ended = history.unassignedPeriods().stream()
+        private Stream<Wait> rebalances(long end) {
+            Stream<Wait> ended = history.unassignedPeriods().stream()
                     .filter(time -> !time.isStartup())
-                    .map(time -> new LongestGaps.Gap(time.fromMicros(), time.toMicros()));
+                    .map(time -> new Wait(time.fromMicros(), time.toMicros(), true));
             return Stream.concat(
-                    ended, history.unassignedSinceMicros().stream().map(since -> new LongestGaps.Gap(since, end)));
+                    ended, history.unassignedSinceMicros().stream().map(since -> new Wait(since, end, false)));
         }
     }
 
@@ -102,7 +103,7 @@ final class ConsumerGroups {
                     .filter(wait -> wait.durationMicros() >= DRAWN_STALL_US)
                     .ifPresent(wait -> group.stalls
                             .computeIfAbsent(partition, p -> new LongestGaps(DRAWN_STALLS))
-                            .add(wait.fromMicros(), wait.toMicros()));
+                            .add(new Wait(wait.fromMicros(), wait.toMicros(), true)));
         }
 
         long count = event.offsets().last() - event.offsets().first() + 1;
@@ -127,7 +128,7 @@ final class ConsumerGroups {
     }
 
     /** Returns the times of a second and more in which records of a partition waited. */
-    Stream<LongestGaps.Gap> stalls() {
+    Stream<Wait> stalls() {
         return groups.values().stream()
                 .flatMap(group -> group.stalls.values().stream())
                 .flatMap(LongestGaps::inOrder);
@@ -234,17 +235,16 @@ final class ConsumerGroups {
 
     /** Returns the times in which not every partition of each group had an owner; those that overlap are one. */
     private LongestGaps rebalances(long end) {
-        Deque<LongestGaps.Gap> joined = new ArrayDeque<>();
+        Deque<Wait> joined = new ArrayDeque<>();
         groups.values().stream()
                 .flatMap(group -> group.rebalances(end))
-                .sorted(Comparator.comparingLong(LongestGaps.Gap::from))
+                .sorted(Comparator.comparingLong(Wait::from))
                 .forEach(next -> {
                     boolean overlaps =
                             !joined.isEmpty() && next.from() <= joined.getLast().to();
-                    joined.add(overlaps ? joined.removeLast().with(next) : next);
+                    Wait first = overlaps ? joined.removeLast() : next;
+                    joined.add(new Wait(first.from(), Math.max(first.to(), next.to()), first.ended() && next.ended()));
                 });
-        LongestGaps rebalances = new LongestGaps(DRAWN_REBALANCES);
-        joined.forEach(gap -> rebalances.add(gap.from(), gap.to()));
-        return rebalances;
+        return LongestGaps.of(joined, DRAWN_REBALANCES);
     }
 }

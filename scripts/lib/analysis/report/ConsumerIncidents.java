@@ -5,9 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.analysis.outage.Gap;
+import scripts.lib.analysis.outage.Wait;
 import scripts.lib.analysis.report.ConsumerGroups.Fault;
 import scripts.lib.analysis.report.Incident.Phase;
-import scripts.lib.analysis.report.Incident.Wait;
 
 /** Builds the incidents for killed and paused consumers, each with the longest processing stall that followed. */
 final class ConsumerIncidents {
@@ -59,12 +59,13 @@ final class ConsumerIncidents {
         Fault first = batch.get(0);
         double faultSeconds = run.seconds(first.time());
 
-        Wait wait = new Wait(faultSeconds, List.of(), false);
+        var wait = new Incident.Wait(faultSeconds, List.of(), false);
         int faultedMembers = batch.size();
-        Optional<LongestGaps.Gap> longestStall = findLongestStall(first.time(), nextFaultUs);
+        Optional<Wait> longestStall = findLongestStall(first.time(), nextFaultUs);
         if (longestStall.isPresent()) {
-            LongestGaps.Gap stall = longestStall.get();
-            wait = new Wait(run.seconds(stall.from()), splitIntoPhases(stall, first.time(), nextFaultUs), false);
+            Wait stall = longestStall.get();
+            wait = new Incident.Wait(
+                    run.seconds(stall.from()), splitIntoPhases(stall, first.time(), nextFaultUs), false);
             faultedMembers += countEarlierFaults(stall.from(), first);
         }
 
@@ -85,7 +86,7 @@ final class ConsumerIncidents {
     }
 
     /** Finds the stall that lasts longest after the fault, ignoring stalls that start closer to the next fault. */
-    private Optional<LongestGaps.Gap> findLongestStall(long faultUs, long nextFaultUs) {
+    private Optional<Wait> findLongestStall(long faultUs, long nextFaultUs) {
         return run.consumers
                 .stalls()
                 .filter(stall -> stall.to() > faultUs && stall.from() - faultUs < nextFaultUs - stall.from())
@@ -104,7 +105,7 @@ final class ConsumerIncidents {
      * A stall can start before its fault, because a member's death is detected with a delay. If the stall continues
      * well past the next fault, the remainder is attributed to that fault.
      */
-    private List<Phase> splitIntoPhases(LongestGaps.Gap stall, long faultUs, long nextFaultUs) {
+    private List<Phase> splitIntoPhases(Wait stall, long faultUs, long nextFaultUs) {
         double secondsBeforeFault = Math.max(0, faultUs - stall.from()) / 1e6;
         boolean outlastsNextFault = stall.to() - nextFaultUs > SIMULTANEOUS_US;
         long endUs = outlastsNextFault ? nextFaultUs : stall.to();

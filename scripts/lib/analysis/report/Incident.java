@@ -27,22 +27,12 @@ public record Incident(
     /** The number of an incident for a stall that no fault explains. */
     static final int NO_FAULT = 0;
 
-    /** All kinds of phases, in the order in which they occur. */
-    static final List<Gap.Phase> PHASE_KINDS = List.of(
-            Gap.Phase.BEFORE,
-            Gap.Phase.QUORUM,
-            Gap.Phase.ELECT,
-            Gap.Phase.LEAD,
-            Gap.Phase.ACK,
-            Gap.Phase.OWNER,
-            Gap.Phase.OPEN);
-
     private static final int MAX_SHOWN = 5;
 
     /**
      * One part of a wait.
      *
-     * @param kind one of {@link #PHASE_KINDS}, which is also the phase's CSS class
+     * @param kind its name is also the phase's CSS class
      */
     public record Phase(Gap.Phase kind, double seconds, String description) {}
 

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
 import java.util.List;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Gap;
 
 /** Renders the report's "Where the time went" section, which divides the wait after each fault into phases. */
@@ -88,7 +89,7 @@ final class IncidentBars {
 
     /** The legend identifies phases that are too narrow for a label. It stays empty if only one kind occurs. */
     private Html renderLegend(List<Incident> shown) {
-        List<Gap.Phase> shownKinds = Incident.PHASE_KINDS.stream()
+        List<Gap.Phase> shownKinds = Stream.of(Gap.Phase.values())
                 .filter(kind -> shown.stream().anyMatch(incident -> incident.hasPhase(kind)))
                 .toList();
         Html legend = Html.of("p").with("class", "meanings of").with("aria-hidden", "true");

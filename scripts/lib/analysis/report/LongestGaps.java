@@ -1,31 +1,16 @@
 package scripts.lib.analysis.report;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
-import scripts.lib.analysis.outage.Track;
+import scripts.lib.analysis.outage.Wait;
 
 /** The longest of many gaps, and how many shorter ones were left out. */
 final class LongestGaps {
-    /** The times are in microseconds. */
-    record Gap(long from, long to) {
-        long length() {
-            return to - from;
-        }
-
-        double[] forPage(LongToDoubleFunction seconds) {
-            return new double[] {seconds.applyAsDouble(from), seconds.applyAsDouble(to)};
-        }
-
-        /** Returns the time from the begin of this one to the end of the later one. */
-        Gap with(Gap next) {
-            return new Gap(from, Math.max(to, next.to));
-        }
-    }
-
-    private final PriorityQueue<Gap> longest = new PriorityQueue<>(4, Comparator.comparingLong(Gap::length));
+    private final PriorityQueue<Wait> longest = new PriorityQueue<>(4, Comparator.comparingLong(Wait::length));
     private final int most;
     private long leftOut;
 
@@ -33,9 +18,9 @@ final class LongestGaps {
         this.most = most;
     }
 
-    static LongestGaps of(Track track, int most) {
+    static LongestGaps of(Collection<Wait> all, int most) {
         LongestGaps gaps = new LongestGaps(most);
-        track.waits().forEach(wait -> gaps.add(wait.from(), wait.to()));
+        all.forEach(gaps::add);
         return gaps;
     }
 
@@ -43,19 +28,21 @@ final class LongestGaps {
         return leftOut;
     }
 
-    void add(long from, long to) {
-        longest.add(new Gap(from, to));
+    void add(Wait gap) {
+        longest.add(gap);
         if (longest.size() > most) {
             longest.remove();
             leftOut++;
         }
     }
 
-    Stream<Gap> inOrder() {
-        return longest.stream().sorted(Comparator.comparingLong(Gap::from));
+    Stream<Wait> inOrder() {
+        return longest.stream().sorted(Comparator.comparingLong(Wait::from));
     }
 
     List<double[]> forPage(LongToDoubleFunction seconds) {
-        return inOrder().map(gap -> gap.forPage(seconds)).toList();
+        return inOrder()
+                .map(gap -> new double[] {seconds.applyAsDouble(gap.from()), seconds.applyAsDouble(gap.to())})
+                .toList();
     }
 }

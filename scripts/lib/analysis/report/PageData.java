@@ -224,7 +224,7 @@ public final class PageData {
 
     private void gapsAndPartitions() {
         Writes writes = run.analysis().writes;
-        LongestGaps gaps = LongestGaps.of(writes.all, DRAWN_STALLS);
+        LongestGaps gaps = LongestGaps.of(writes.all.waits(), DRAWN_STALLS);
         page.put("gaps", gaps.forPage(run::seconds));
         if (gaps.leftOut() > 0) {
             summedUp.add(ReportTranslator.Text.of("note.longest-stalls", gaps.leftOut() + DRAWN_STALLS, DRAWN_STALLS));

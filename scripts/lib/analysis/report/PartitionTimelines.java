@@ -115,7 +115,7 @@ final class PartitionTimelines {
         page.put("p", timeline.partition.partition());
         page.put("x", StateChanges.times(leaders, seconds));
         page.put("leader", StateChanges.values(leaders, leader -> leader));
-        page.put("gaps", LongestGaps.of(writes, GAPS).forPage(seconds));
+        page.put("gaps", LongestGaps.of(writes.waits(), GAPS).forPage(seconds));
         return page;
     }
 

@@ -2,24 +2,11 @@
 
 /** @type {Panel} */
 const nodesPanel = {
+  ...lanes(run => nodesOf(run).map(id => translate('web.answer.node', String(id)))),
   title: translate('web.nodes.title'),
   top: 22,
-  isOfOneRun: true,
   has: run => nodesOf(run).length > 0,
   height: run => 28 + 25 * nodesOf(run).length,
-  data: run => [[0, run.end], [null, null]],
-  series: () => [{}],
-  y: run => [-.5, nodesOf(run).length - .5],
-  rows: nodesOf,
-
-  axis(run) {
-    const ids = nodesOf(run);
-    return {
-      splits: () => ids.map((id, i) => i),
-      values: () => ids.slice().reverse().map(id => translate('web.answer.node', String(id))),
-      grid: { show: false },
-    };
-  },
 
   draw(pen, run) {
     const ids = nodesOf(run);

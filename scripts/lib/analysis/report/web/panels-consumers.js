@@ -58,11 +58,7 @@ const processedPanel = {
 };
 
 /** @param {Run} run */
-function ownedRowsOf(run) {
-  run.ownedRows = run.ownedRows
-    || withHeads(run.owned, ({ group, topic }) => translate('web.group.name', group, topic));
-  return run.ownedRows;
-}
+const ownedRowsOf = run => withHeads(run.owned, ({ group, topic }) => translate('web.group.name', group, topic));
 
 /** Returns the members that ever owned something. @param {Run} run */
 const ownersOf = run => inOrder(unique(run.owned.flatMap(({ owner }) => owner)).filter(owner => owner >= 0));

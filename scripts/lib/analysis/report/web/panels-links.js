@@ -5,18 +5,10 @@ const LINK_ROW_HEIGHT_PX = 22;
 
 /** @type {Panel} */
 const linksPanel = {
+  ...lanes(run => run.links.map(link => link.name)),
   title: translate('web.links.title'),
-  isOfOneRun: true,
   has: run => run.links.length > 0,
   height: run => LINK_PANEL_PADDING_PX + LINK_ROW_HEIGHT_PX * run.links.length,
-  data: run => [[0, run.end], [null, null]],
-  series: () => [{}],
-  y: run => [-.5, run.links.length - .5],
-
-  axis(run) {
-    const names = run.links.map(link => link.name).reverse();
-    return { splits: () => names.map((name, i) => i), values: () => names, grid: { show: false } };
-  },
 
   draw(pen, run) {
     const halfHeight = Math.abs(pen.y(0) - pen.y(.33));

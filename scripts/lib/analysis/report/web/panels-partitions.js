@@ -24,10 +24,7 @@ const abbreviations = name => Array.from({ length: name.length }, (none, omitted
 });
 
 /** @param {Run} run */
-function ledRowsOf(run) {
-  run.rows = run.rows || withHeads(run.partitions, partition => partition.topic);
-  return run.rows;
-}
+const ledRowsOf = run => withHeads(run.partitions, partition => partition.topic);
 
 /**
  * Returns what panels have in common whose rows are partitions, below the names of what they belong to.
@@ -37,22 +34,8 @@ function ledRowsOf(run) {
  * @returns {Omit<Panel, 'title' | 'has' | 'read' | 'rest' | 'key'>}
  */
 const panelOfRows = (rowsOf, drawPartition) => ({
-  isOfOneRun: true,
+  ...lanes(run => rowsOf(run).map(row => typeof row === 'string' ? '' : row.p), { ticks: { show: false } }),
   height: run => 34 + 16 * rowsOf(run).length,
-  data: run => [[0, run.end], [null, null]],
-  series: () => [{}],
-  y: run => [-.5, rowsOf(run).length - .5],
-  rows: run => rowsOf(run).map(row => typeof row === 'string' ? '' : row.p),
-
-  axis(run) {
-    const rows = rowsOf(run);
-    return {
-      splits: () => rows.map((row, i) => i),
-      values: () => rows.slice().reverse().map(row => typeof row === 'string' ? '' : row.p),
-      grid: { show: false },
-      ticks: { show: false },
-    };
-  },
 
   draw(pen, run) {
     const rows = rowsOf(run);

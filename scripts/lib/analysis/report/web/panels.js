@@ -103,6 +103,25 @@ function extended(run, steps, ...fields) {
   return [x, ...values];
 }
 
+/**
+ * Returns what all panels with lanes have in common. The first label belongs to the top lane.
+ * @param {(run: Run) => (string | number)[]} labelsOf
+ * @param {uPlot.Axis} [axisOptions]
+ * @returns {Pick<Panel, 'isOfOneRun' | 'data' | 'series' | 'y' | 'rows' | 'axis'>}
+ */
+const lanes = (labelsOf, axisOptions) => ({
+  isOfOneRun: true,
+  data: run => [[0, run.end], [null, null]],
+  series: () => [{}],
+  y: run => [-.5, labelsOf(run).length - .5],
+  rows: labelsOf,
+
+  axis(run) {
+    const labels = labelsOf(run).toReversed();
+    return { splits: () => [...labels.keys()], values: () => labels, grid: { show: false }, ...axisOptions };
+  },
+});
+
 // ---- Scales ----
 
 // As uPlot numbers them.

@@ -93,13 +93,15 @@ class Pen {
   /**
    * Draws a line through points of a time and a y.
    * @param {[t: number, y: number][]} points @param {string} colour @param {number} width
+   * @param {number[]} [dash] @param {number} [alpha]
    */
-  path(points, colour, width) {
+  path(points, colour, width, dash = [], alpha = 1) {
     const isOutside = points.every(([t]) => t < span[0]) || points.every(([t]) => t > span[1]);
     if (isOutside) {
       return;
     }
-    this.draw({ strokeStyle: colour, lineWidth: width * this.px }, ctx => {
+    this.draw({ globalAlpha: alpha, strokeStyle: colour, lineWidth: width * this.px }, ctx => {
+      ctx.setLineDash(dash.map(length => length * this.px));
       ctx.beginPath();
       points.forEach(([t, y]) => ctx.lineTo(this.x(t), y));
       ctx.stroke();
@@ -274,16 +276,7 @@ class Pen {
 
   /** @param {number} t @param {string} colour @param {number[]} dash */
   mark(t, colour, dash) {
-    if (t < span[0] || t > span[1]) {
-      return;
-    }
-    this.draw({ globalAlpha: .8, strokeStyle: colour, lineWidth: this.px }, ctx => {
-      ctx.setLineDash(dash.map(length => length * this.px));
-      ctx.beginPath();
-      ctx.moveTo(this.x(t), this.top);
-      ctx.lineTo(this.x(t), this.bottom);
-      ctx.stroke();
-    });
+    this.path([[t, this.top], [t, this.bottom]], colour, 1, dash, .8);
   }
 
   /** Draws, above the first panel, the steps of the experiment. @param {Run} run */

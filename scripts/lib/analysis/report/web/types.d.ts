@@ -87,9 +87,6 @@ interface Run {
   summaries: LoadSummary[];
   /** Latencies by percentile, by the tag of their log. */
   curves: Record<string, Curve>;
-
-  rows?: Row<LedPartition>[];
-  ownedRows?: Row<OwnedPartition>[];
 }
 
 interface Pending {

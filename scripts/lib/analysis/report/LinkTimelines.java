@@ -1,13 +1,13 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
+import java.util.stream.IntStream;
 import scripts.lib.analysis.events.RunEvent;
+import scripts.lib.analysis.report.StateChanges.Change;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.faults.timeline.LinkState;
 
@@ -16,25 +16,9 @@ final class LinkTimelines {
     private static final int MAX_LINKS = 100;
 
     /** A change to both directions of a link arrives as two events, which are at most this far apart. */
-    private static final double SIMULTANEOUS_SECONDS = 0.1;
+    private static final long SIMULTANEOUS_US = 100_000;
 
     private record State(LinkState status, long delayMs) {}
-
-    /** A link's state changes as parallel arrays, which is the form that the browser draws. */
-    private record Row(double[] seconds, long[] statuses, long[] delaysMs) {
-        boolean matches(Row other) {
-            if (other == null || !Arrays.equals(statuses, other.statuses) || !Arrays.equals(delaysMs, other.delaysMs)) {
-                return false;
-            }
-
-            for (int i = 0; i < seconds.length; i++) {
-                if (Math.abs(seconds[i] - other.seconds[i]) > SIMULTANEOUS_SECONDS) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
 
     private final Map<Link, StateChanges<State>> changesByLink = new TreeMap<>();
 
@@ -51,25 +35,30 @@ final class LinkTimelines {
 
     /** Returns one row for each pair of nodes, or one row for each direction if the directions differ. */
     List<Map<String, Object>> toReportJson(LongToDoubleFunction toRunSeconds) {
-        Map<Link, Row> rows = new LinkedHashMap<>();
-        changesByLink.forEach((link, changes) -> rows.put(link, toRow(changes.inOrder(), toRunSeconds)));
-
-        List<Map<String, Object>> json = new ArrayList<>();
-        rows.forEach((link, row) -> {
-            boolean isSymmetric = row.matches(rows.get(link.reversed()));
+        List<Map<String, Object>> rows = new ArrayList<>();
+        changesByLink.forEach((link, states) -> {
+            List<Change<State>> changes = states.inOrder();
+            StateChanges<State> reverse = changesByLink.get(link.reversed());
+            boolean isSymmetric = reverse != null && areAlike(changes, reverse.inOrder());
             if (isSymmetric && link.from() > link.to()) {
                 return;
             }
-            String name = link.from() + (isSymmetric ? " \u2013 " : " \u2192 ") + link.to();
-            json.add(Map.of("name", name, "x", row.seconds, "state", row.statuses, "delayMs", row.delaysMs));
+
+            rows.add(Map.of(
+                    "name", link.from() + (isSymmetric ? " \u2013 " : " \u2192 ") + link.to(),
+                    "x", StateChanges.times(changes, toRunSeconds),
+                    "state", StateChanges.values(changes, state -> state.status.ordinal()),
+                    "delayMs", StateChanges.values(changes, State::delayMs)));
         });
-        return json;
+        return rows;
     }
 
-    private static Row toRow(List<StateChanges.Change<State>> changes, LongToDoubleFunction toRunSeconds) {
-        return new Row(
-                StateChanges.times(changes, toRunSeconds),
-                StateChanges.values(changes, state -> state.status.ordinal()),
-                StateChanges.values(changes, State::delayMs));
+    private static boolean areAlike(List<Change<State>> one, List<Change<State>> other) {
+        return one.size() == other.size()
+                && IntStream.range(0, one.size()).allMatch(i -> isSameChange(one.get(i), other.get(i)));
+    }
+
+    private static boolean isSameChange(Change<State> one, Change<State> other) {
+        return one.state().equals(other.state()) && Math.abs(one.time() - other.time()) <= SIMULTANEOUS_US;
     }
 }

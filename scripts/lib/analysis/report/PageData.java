@@ -92,11 +92,6 @@ public final class PageData {
                         .limit(2 * DRAWN_FAULTS)
                         .toList());
         page.put(
-                "worst",
-                Incident.worst(summary.incidents()).stream()
-                        .map(Incident::atSeconds)
-                        .toList());
-        page.put(
                 "waits",
                 summary.incidents().stream()
                         .filter(incident -> !incident.phases().isEmpty())

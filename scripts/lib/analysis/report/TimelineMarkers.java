@@ -17,9 +17,9 @@ import scripts.lib.faults.timeline.FaultTimeline.NodeTime;
 final class TimelineMarkers {
     private static final long SIMULTANEOUS_US = 1_000_000;
 
-    private record Marker(double seconds, String text, boolean isRecovery) {
+    private record Marker(double seconds, String text, boolean isRecovery, boolean isWorst) {
         Map<String, Object> toReportJson() {
-            return Map.of("t", seconds, "text", text, "isRepair", isRecovery);
+            return Map.of("t", seconds, "text", text, "isRepair", isRecovery, "isWorst", isWorst);
         }
     }
 
@@ -35,7 +35,8 @@ final class TimelineMarkers {
     /** Returns the markers in chronological order, as JSON objects for markers.js. */
     static List<Map<String, Object>> of(RunModel run, List<Incident> incidents, ReportTranslator translator) {
         TimelineMarkers timeline = new TimelineMarkers(run, translator);
-        incidents.stream().filter(Incident::isFault).forEach(timeline::addFault);
+        List<Incident> worst = Incident.worst(incidents);
+        incidents.stream().filter(Incident::isFault).forEach(fault -> timeline.addFault(fault, worst));
         timeline.addNodeRecoveries();
         run.outages().forEach(timeline::addLinkRecovery);
 
@@ -45,12 +46,12 @@ final class TimelineMarkers {
                 .toList();
     }
 
-    private void addFault(Incident fault) {
-        markers.add(new Marker(fault.atSeconds(), fault.title(), false));
+    private void addFault(Incident fault, List<Incident> worst) {
+        markers.add(new Marker(fault.atSeconds(), fault.title(), false, worst.contains(fault)));
     }
 
     private void addRecovery(long timeUs, String text) {
-        markers.add(new Marker(run.seconds(timeUs), text, true));
+        markers.add(new Marker(run.seconds(timeUs), text, true, false));
     }
 
     private void addNodeRecoveries() {

@@ -9,9 +9,6 @@ const CONTROLLER_LOOKBACK_SECONDS = .05;
 /** If more markers are visible, only the faults that caused the longest waits get a label. */
 const MAX_LABELED_MARKERS = 16;
 
-/** A marker belongs to a fault if their times differ by less than this. */
-const MARKER_TOLERANCE_SECONDS = .1;
-
 /**
  * Returns true if the marker is a fault that hit the active controller and no other node.
  * @param {Run} run
@@ -31,12 +28,7 @@ function targetsActiveController({ controller, faults }, { t, isRepair }) {
  * @param {Run} run
  * @returns {Deed[]}
  */
-function labeledMarkers({ deeds: markers, worst: worstFaultTimes }) {
+function labeledMarkers({ deeds: markers }) {
   const visible = markers.filter(({ t }) => t >= span[0] && t <= span[1]);
-  if (visible.length <= MAX_LABELED_MARKERS) {
-    return visible;
-  }
-
-  return visible.filter(({ t, isRepair }) =>
-    !isRepair && worstFaultTimes.some(faultTime => Math.abs(faultTime - t) < MARKER_TOLERANCE_SECONDS));
+  return visible.length <= MAX_LABELED_MARKERS ? visible : visible.filter(({ isWorst }) => isWorst);
 }

@@ -72,8 +72,6 @@ interface Run {
   restored: Mark[];
   /** The marks of the timeline. */
   deeds: Deed[];
-  /** When the few faults were that kept clients waiting for longest. */
-  worst: number[];
   outages: FaultCost[];
   /** How long clients waited for each fault, and what for. */
   waits: Wait[];
@@ -417,4 +415,6 @@ interface Deed {
   t: number;
   text: string;
   isRepair: boolean;
+  /** Whether it is one of the few faults that kept clients waiting longest. */
+  isWorst: boolean;
 }

@@ -313,11 +313,10 @@ public class DashboardTest {
             TestCluster.await("the connection", () -> browser.text("#state").equals("Live"));
 
             // An open gap is shown too: nothing is acknowledged for three seconds after the fault.
-            append(
-                    events,
-                    text(new PlantedRun(start.plusMillis(300), "en")
-                            .fault(0, 1, "kill")
-                            .controller(3, -1, -1)));
+            PlantedRun stalled = new PlantedRun(start.plusMillis(300), "en")
+                    .fault(0, 1, "kill")
+                    .controller(3, -1, -1);
+            append(events, text(PlantedStall.lasting(stalled, "resilient-producer", 0, 3)));
             awaitOnPage(
                     browser,
                     "the open gap",
@@ -327,7 +326,7 @@ public class DashboardTest {
         }
     }
 
-    /** Silence after a producer has ended is no outage; silence after the next one has started is. */
+    /** Silence after a producer has ended is no outage; a stall that the next one reports is. */
     @Tag("slow")
     @Test
     void aProducersEndIsNoGap() throws Exception {
@@ -336,26 +335,27 @@ public class DashboardTest {
         Instant begin = Instant.now().minusSeconds(60);
         PlantedRun run = new PlantedRun(begin, "en").producer(0, "start", "p1").producer(0, "start", "p2");
         run.ack(0, 1, 1).producer(9, "end", "p1").producer(10, "start", "p3");
-        append(events, text(run));
+        append(events, text(PlantedStall.lasting(run, "resilient-producer", 1, 10)));
         LivePage live = serve(events, 0);
         try (Browser browser = new Browser()) {
             browser.viewport(1440, 900, false);
             browser.open(live.address());
-            assertEquals(
-                    "[[1,10]]", browser.js("return JSON.stringify(data.runs[0].gaps)"), "two of three producers wait");
+            assertEquals("[[1,10]]", browser.js("return JSON.stringify(data.runs[0].gaps)"), "a producer waits");
             run = new PlantedRun(begin, "en").producer(11, "end", "p2").producer(12, "end", "p3");
+            PlantedStall.lasting(run, "resilient-producer", 1, 12).with("number", 2, "last", true);
+            run.with("from", run.ts(10), "ms", 2000, "acknowledged", List.of());
             append(events, text(run.controller(30, 1, 1)));
             awaitOnPage(
                     browser,
-                    "no gap when all have ended",
-                    "return data.runs[0].end > 20 && JSON.stringify(data.runs[0].gaps) === '[]' && !data.runs[0].open");
-            append(
-                    events,
-                    text(new PlantedRun(begin, "en").producer(40, "start", "p4").controller(45, 1, 1)));
+                    "a gap that ends with the last producer",
+                    "return data.runs[0].end > 20 && JSON.stringify(data.runs[0].gaps) === '[[1,12]]'");
+            run = new PlantedRun(begin, "en").producer(40, "start", "p4");
+            PlantedStall.lasting(run, "resilient-producer", 40, 45).with("writer", "w2");
+            append(events, text(run.with("from", run.ts(40), "ms", 5000, "acknowledged", List.of())));
             awaitOnPage(
                     browser,
                     "a gap since the next one began",
-                    "return JSON.stringify(data.runs[0].gaps) === '[[40,45]]'");
+                    "return JSON.stringify(data.runs[0].gaps) === '[[1,12],[40,45]]'");
             assertEquals(List.of(), browser.complaints(), "on the console");
         }
     }

@@ -117,7 +117,7 @@ const lanes = (labelsOf, axisOptions) => ({
   rows: labelsOf,
 
   axis(run) {
-    const labels = labelsOf(run).toReversed();
+    const labels = labelsOf(run).slice().reverse();
     return { splits: () => [...labels.keys()], values: () => labels, grid: { show: false }, ...axisOptions };
   },
 });

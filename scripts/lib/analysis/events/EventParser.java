@@ -80,7 +80,10 @@ final class EventParser {
                         at, event.text("phase"), isStart(event), Optional.ofNullable(event.text("language", null)));
             case "objective" ->
                 new RunEvent.Objective(
-                        Optional.of(!event.denies("met")).filter(_ -> event.has("met")), event.text("text"));
+                        at,
+                        event.text("source", ""),
+                        Optional.of(!event.denies("met")).filter(_ -> event.has("met")),
+                        event.text("text"));
             case "expectation" -> new RunEvent.Expectation(event.text("condition", ""), !event.denies("met"));
             case "unchecked" -> new RunEvent.Unchecked(event.text("text"));
             case "busy" -> new RunEvent.Busy(event.number("ms"));

@@ -121,7 +121,7 @@ public sealed interface RunEvent {
     record Step(long at, String name, boolean isStart, Optional<String> language) implements RunEvent {}
 
     /** @param isMet empty if the events couldn't tell */
-    record Objective(Optional<Boolean> isMet, String text) implements RunEvent {}
+    record Objective(long at, String source, Optional<Boolean> isMet, String text) implements RunEvent {}
 
     record Expectation(String condition, boolean isMet) implements RunEvent {}
 

@@ -65,6 +65,10 @@ final class GroupAnalysis {
         return new Case(failover).outage(outageEnd);
     }
 
+    boolean hasEndedBefore(FaultStep step) {
+        return lastSign < step.at();
+    }
+
     Range slowestRecord() {
         return isDoubtful ? UNKNOWN : Range.exactly(stalls.slowestRecord).max(longestUnexplained());
     }

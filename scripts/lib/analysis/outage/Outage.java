@@ -53,6 +53,12 @@ public record Outage(
         return figures.get(figure);
     }
 
+    /** Returns the longest stall of any consumer group. */
+    Range consumerStall() {
+        Range unseen = Range.upTo(hasRemark("note.no-consumer") ? Long.MAX_VALUE : 0, Range.Lack.CONSUMERS);
+        return consumers.stream().map(GroupOutage::stall).reduce(unseen, Range::max);
+    }
+
     /** Returns the longest gap of a partition, or null. */
     public Gap worst() {
         return partitions.stream().max(Comparator.comparing(Gap::ms)).orElse(null);

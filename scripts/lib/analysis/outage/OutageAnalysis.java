@@ -133,8 +133,7 @@ public final class OutageAnalysis {
         range = range.max(Range.upTo(betweenFaults.most(), betweenFaults.lack()));
         for (Outage outage : outages) {
             Range stall = outage.figure(Figure.STALL);
-            range = range.max(Range.upTo(stall.most(), stall.lack()));
-            range = outage.consumers().stream().map(GroupOutage::stall).reduce(range, Range::max);
+            range = range.max(Range.upTo(stall.most(), stall.lack())).max(outage.consumerStall());
         }
         return groups.stream().map(GroupAnalysis::slowestRecord).reduce(range, Range::max);
     }

@@ -69,6 +69,9 @@ final class OutageBuilder {
                 .toList();
         Map<Figure, Range> figures = figures(writes);
         addNotes(during, gaps, figures.get(Figure.STALL));
+        if (groups.isEmpty() && run.groups.stream().anyMatch(group -> group.hasEndedBefore(step))) {
+            note("note.no-consumer");
+        }
 
         RunEvent.Controller elected = election.elected();
         var estimatedEnd = estimate.map(found -> Event.instant(found.longest().to()));

@@ -36,7 +36,7 @@ public final class OutageGate {
             }
 
             if (objective.figure() == Figure.SLOWEST_RECORD) {
-                results.add(judge(objective, "all records", findings.slowestRecord(), ""));
+                results.add(judge(objective, "the records", findings.slowestRecord(), ""));
             } else {
                 findings.outages().forEach(outage -> results.add(judge(objective, outage)));
             }
@@ -54,10 +54,11 @@ public final class OutageGate {
         String where = groups.stream()
                 .filter(group -> group.stall().least() > writes.least())
                 .max(Comparator.comparingLong(group -> group.stall().least()))
-                .map(group -> " in the consumer group " + group.group())
+                .map(group -> " in the consumer group " + group.group()
+                        + (group.stall().isBounded() ? "" : ", which was stuck or had been killed"))
                 .orElse("");
 
-        Range range = groups.stream().map(GroupOutage::stall).reduce(writes, Range::max);
+        Range range = objective.figure() == Figure.STALL ? writes.max(outage.consumerStall()) : writes;
         return judge(objective, "fault " + outage.number(), range, where);
     }
 

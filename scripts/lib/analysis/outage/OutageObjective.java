@@ -40,8 +40,9 @@ public record OutageObjective(String text, Figure figure, Duration limit) {
             }
 
             String names = Stream.of(Figure.values()).map(Figure::toString).collect(Collectors.joining(", "));
-            throw new TypeConversionException(
-                    "'" + given + "' is not an objective with a unit, such as stall=5s. The figures are " + names);
+            throw new TypeConversionException("'" + given
+                    + "' is not an objective. Give a figure and a limit with a unit, such as stall=5s. The figures are "
+                    + names);
         }
     }
 }

@@ -30,7 +30,14 @@ final class PipelineResults {
     private final Set<Writer> checked = new HashSet<>();
     private final Map<Long, Long> loadRecordsByTime = new HashMap<>();
 
+    /** When outages last compared the faults with their SLOs. */
+    Optional<Long> gatedAt = Optional.empty();
+
     void addObjective(RunEvent.Objective objective) {
+        if (objective.source().equals("outages")) {
+            gatedAt = Optional.of(Math.max(gatedAt.orElse(0L), objective.at()));
+        }
+
         Severity severity = objective
                 .isMet()
                 .map(isMet -> isMet ? Severity.PASS : Severity.FAIL)

@@ -89,6 +89,12 @@ record RunSummary(
                     .ifPresent(doubts::add);
         }
 
+        run.pipeline
+                .gatedAt
+                .filter(at -> run.outages().stream()
+                        .anyMatch(outage -> outage.fault().first().at() > at))
+                .ifPresent(_ -> doubts.add(translator.translate("check.fault-after-gate")));
+
         // A verdict file doesn't depend on the events, and a writer that still runs hides no result.
         Messages messages = Messages.of(translator.language, Outage.MESSAGES);
         run.analysis().findings.doubts().stream()

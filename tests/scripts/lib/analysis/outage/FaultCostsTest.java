@@ -273,7 +273,7 @@ class FaultCostsTest extends OutageEvents {
     @Test
     void aStreamThatEndsWithTheFaultDoesNotSayWhatItCost() throws Exception {
         healthy().fault(1020, 2, "stop").ack(0, 1100, 1105).ack(1, 1200, 1205);
-        noted(only(), "No writer was sending all the time during this fault");
+        noted(only(), "The writes didn't cover the whole of this fault");
     }
 
     /** A dashboard that starts when the quorum is lost has never seen the controller that was killed. */

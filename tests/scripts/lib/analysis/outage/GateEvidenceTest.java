@@ -81,7 +81,7 @@ class GateEvidenceTest extends OutageEvents {
         soundRun().ack(0, 9_000, 15_000).with("producer", "p");
 
         assertGate("stall=4s", Cli.OK, "PASS");
-        assertGate("slowest-record=4s", Cli.MISSED, "was missed for all records, with 6.00 s.");
+        assertGate("slowest-record=4s", Cli.MISSED, "was missed for the records, with 6.00 s.");
         assertGate("slowest-record=7s", Cli.OK, "PASS");
     }
 
@@ -107,7 +107,7 @@ class GateEvidenceTest extends OutageEvents {
         member(15_000, "member", "state", "end");
         join(30_000);
 
-        assertGate("stall=4s", Cli.MISSED, "9.00 s in the consumer group g.");
+        assertGate("stall=4s", Cli.MISSED, "9.00 s in the consumer group g");
         assertGate("slowest-record=4s", Cli.MISSED, "9.00 s");
     }
 
@@ -139,6 +139,16 @@ class GateEvidenceTest extends OutageEvents {
         process(1_001, 5_000, 19_010);
 
         assertGate("stall=4s", Cli.INCOMPLETE, "Keep the consumers running");
+    }
+
+    @Test
+    void aGroupThatEndsBeforeTheFaultProvesNothing() throws Exception {
+        soundRun();
+        join(100);
+        process(1_000, 300, 310);
+        member(2_000, "member", "state", "end");
+
+        assertGate("stall=4s", Cli.INCOMPLETE, "The consumers had ended before this fault.");
     }
 
     @Test

@@ -254,7 +254,7 @@ class OutagesTest extends OutageEvents {
                 .ack(1, 20_100, 20_107)
                 .seen();
         assertNull(seen.outages().get(0).worst());
-        noted(seen.outages().get(0), "No writer was sending");
+        noted(seen.outages().get(0), "The writes didn't cover");
         assertNull(seen.outages().get(0).moments().firstAck());
         assertEquals(0, seen.availability().share());
     }
@@ -296,7 +296,7 @@ class OutagesTest extends OutageEvents {
     void noSignOfAProducer() throws Exception {
         noted(
                 healthy().fault(60_000, 1, "kill").controller(61_000, 2, 8).only(),
-                "No writer was sending all the time during this fault");
+                "The writes didn't cover the whole of this fault");
         events.clear();
         OutageFindings without = fault(1000, 1, "kill").controller(2000, 2, 8).seen();
         noted(

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import scripts.lib.core.cli.Output;
+import scripts.lib.core.events.Event;
 import scripts.lib.core.writes.Coverage;
 import scripts.lib.core.writes.Stall;
 import scripts.lib.core.writes.StallMeter;
@@ -87,8 +88,7 @@ final class InventedWriter {
     }
 
     private long nanos(double at) {
-        return process.clockAt(at).getEpochSecond() * 1_000_000_000
-                + process.clockAt(at).getNano();
+        return Event.micros(process.clockAt(at)) * 1000;
     }
 
     /** A frozen process does everything when it resumes. */

@@ -43,6 +43,17 @@ class PipelineReportTest {
     }
 
     @Test
+    void aFaultAfterTheGateMakesItsPassInconclusive() throws Exception {
+        PlantedRun run = new PlantedRun().fault(10, 1, "kill").restored(20, 1);
+        run.event(30, "outages", "objective", "met", true, "text", "Every fault met the SLOs stall=5s.");
+        assertTrue(ReportPage.mainThing(List.of(run.writeAndRead(directory))).contains("no verdict"));
+
+        assertEquals(
+                "A fault came after the last check of the SLOs. Run outages with --slo again.",
+                ReportPage.mainThing(List.of(run.fault(40, 2, "kill").writeAndRead(directory))));
+    }
+
+    @Test
     void aComparisonOfLoadTestsLeadsWithTheirStalls() throws Exception {
         List<ReportRun> runs = List.of(loadTest("fast", 3, 90_000), loadTest("slow", 69, 20_000));
 

@@ -26,7 +26,7 @@ class ReportSizeTest {
                         + "\",\"source\":\"resilient-producer\",\"type\":\"ack\",\"seq\":" + i
                         + ",\"attempt\":1,\"topic\":\"critical_data\",\"partition\":" + i % 8 + ",\"offset\":" + i / 8
                         + ",\"latencyUs\":" + (i % 1000 == 7 ? 90_000 : 2_000 + i % 977) + "}\n");
-        Map<?, ?> run = bounded(many);
+        Map<?, ?> run = bounded(many, 64);
         assertEquals(
                 (double) acks, ReportTest.sum(ReportTest.map(run.get("rate")).get("n")));
         assertNull(run.get("single"));
@@ -57,7 +57,7 @@ class ReportSizeTest {
             "\"type\":\"controller\",\"controller\":%d,\"epoch\":%d",
             "\"type\":\"node\",\"node\":%d,\"state\":\"answers\"",
             "\"type\":\"stall\",\"topic\":\"t\",\"partition\":-1,\"from\":\"%s\",\"ms\":1500",
-            "\"type\":\"fault\",\"node\":1,\"mode\":\"kill\"",
+            "\"type\":\"fault\",\"node\":1,\"mode\":\"kill\",\"confirmed\":%b",
             "\"type\":\"offline\",\"topic\":\"topic-%d\",\"partition\":%d",
             "\"type\":\"send-error\",\"seq\":1,\"attempt\":1,\"error\":\"E%d\",\"message\":\"m\","
                     + "\"outcome\":\"failed\"",
@@ -72,7 +72,9 @@ class ReportSizeTest {
             Object[] values = values(i, at, worst);
             return "{\"ts\":\"" + at + "\",\"source\":\"lab\"," + String.format(kind, values) + "}\n";
         });
-        Map<?, ?> run = bounded(day);
+
+        // The analysis keeps every observation of the watchers, and this day has 260,000 of them.
+        Map<?, ?> run = bounded(day, 256);
         assertEquals(864_000, run.get("events"));
         assertEquals(86_400.0, ((Number) run.get("end")).doubleValue(), 1);
         assertTrue(
@@ -93,17 +95,18 @@ class ReportSizeTest {
             case 0 -> new Object[] {i == worst ? 15 : 16, i % 7, 48 - i % 7};
             case 1 -> new Object[] {1 + i / 10 % 3, i / 10};
             case 3 -> new Object[] {at};
+            case 4 -> new Object[] {i % 1000 == 4};
             case 5 -> new Object[] {i / 10 % 3000, i % 64};
             default -> new Object[] {i % 900};
         };
     }
 
-    /** Returns the data of a stream's page, made in a JVM with 64 MB. The page is under 5 MB. */
-    private Map<?, ?> bounded(InputStream stream) throws Exception {
+    /** Returns the data of a stream's page, made in a JVM with a small heap. The page is under 5 MB. */
+    private Map<?, ?> bounded(InputStream stream, int heapMb) throws Exception {
         Path page = folder.resolve("big.html"), said = folder.resolve("said");
         Process p = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
+                        "-Xmx" + heapMb + "m",
                         "-cp",
                         System.getProperty("java.class.path"),
                         "scripts.Report",

@@ -53,7 +53,7 @@ import scripts.lib.steps.watchisr.Watcher;
  * <p>{@code stub}: those two producers and Apache's ProducerPerformance against {@link StubBroker}, which shows the
  * limit of each client.
  *
- * <p>{@code coverage}: {@code perf} with and without --events, against that stub.
+ * <p>{@code coverage}: {@code perf --events} on that stub, against {@code perf} without events or that of --baseline.
  *
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
@@ -155,7 +155,7 @@ class Bench implements Callable<Integer> {
     @Option(
             names = "--baseline",
             paramLabel = "DIR",
-            description = "The checkout that crash-speed or events compares with.")
+            description = "The checkout that crash-speed, events or coverage compares with.")
     Path baseline;
 
     @Option(
@@ -203,7 +203,8 @@ class Bench implements Callable<Integer> {
                 case "stub" ->
                     producers(new Loads(commands, rounds, records, javaOptions)).withBothOnStub();
                 case "coverage" ->
-                    producers(new Loads(commands, rounds, records, javaOptions)).withEventsOnStub();
+                    producers(new Loads(commands, rounds, records, javaOptions))
+                            .withEventsOnStub(Optional.ofNullable(baseline).map(checkout -> checkout.resolve("jbang")));
                 case "ledger" -> loads("resilient-producer").compareLedger(rate);
                 case "consumer-ledger" ->
                     loads("resilient-producer", "resilient-consumer").compareConsumerLedger();

@@ -44,14 +44,20 @@ final class ProducerComparison {
         }
     }
 
-    /** The stub leaves the client as the only limit, so the cost of measuring stalls and coverage shows in full. */
-    void withEventsOnStub() throws Exception {
+    /**
+     * The stub leaves the client as the only limit, so the cost of measuring stalls and coverage shows in full.
+     *
+     * @param baseline another checkout's launcher, whose perf also writes events
+     */
+    void withEventsOnStub(Optional<Path> baseline) throws Exception {
         try (StubBroker stub = new StubBroker()) {
-            String perf = commands.jbang() + " perf" + loads.perfOptions(stub.bootstrapServers());
-            String withEvents = perf + " --events " + commands.home.resolve("events.jsonl");
+            String perf = " perf" + loads.perfOptions(stub.bootstrapServers());
+            String events = " --events " + commands.home.resolve("events.jsonl");
+            String ours = commands.jbang() + perf + events;
+            String other = baseline.map(launcher -> launcher + perf + events).orElse(commands.jbang() + perf);
 
-            sendToStub(stub, withEvents);
-            loads.interleave("perf --events", () -> sendToStub(stub, withEvents), "perf", () -> sendToStub(stub, perf));
+            String otherName = baseline.isPresent() ? "the baseline" : "perf";
+            loads.interleave("perf --events", () -> sendToStub(stub, ours), otherName, () -> sendToStub(stub, other));
         }
     }
 

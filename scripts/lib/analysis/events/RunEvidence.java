@@ -179,7 +179,9 @@ public final class RunEvidence {
         if (order.hasMissingLines()) {
             found.add(Doubt.MISSING_LINES);
         }
-        if (order.hasWrongClock()) {
+
+        // The lab has only one clock, whose steps show in the intervals of its writers.
+        if (order.hasWrongClock() && labRuns.isEmpty()) {
             found.add(Doubt.CLOCKS);
         }
 

@@ -187,7 +187,8 @@ public final class OutageTable {
 
         String least = words.text(key, range.least() / 1e6);
         if (!range.isBounded()) {
-            return range.least() == 0 ? NONE : words.text("outages.at-least", least);
+            String unconfirmed = observedMs == null ? NONE : words.text(key, observedMs / 1e3) + "?";
+            return range.least() == 0 ? unconfirmed : words.text("outages.at-least", least);
         }
 
         String most = words.text(key, range.most() / 1e6);

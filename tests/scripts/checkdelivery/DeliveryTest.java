@@ -183,7 +183,7 @@ class DeliveryTest extends DeliveryFixture {
         TestCluster.await(
                 "Sent: 3", () -> !child.process().isAlive() || child.text().contains("Sent: 3\n"));
         assertEquals(130, child.interrupt(), child.text());
-        assertTrue(child.text().contains("The longest time without an acknowledgement"), child.text());
+        assertTrue(child.text().contains("The longest wait in which no partition"), child.text());
         List<String> lines = Files.readAllLines(ledger);
         assertEquals(true, JSON.std.mapFrom(lines.get(lines.size() - 1)).get("end"));
         check(0);

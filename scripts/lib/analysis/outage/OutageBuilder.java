@@ -101,8 +101,8 @@ final class OutageBuilder {
 
         Set<Doubt> doubts = run.doubts;
         if (doubts.contains(Doubt.CLOCKS) || doubts.contains(Doubt.MISSING_LINES) || !hasEffect()) {
-            Lack lack =
-                    doubts.contains(Doubt.CLOCKS) ? Lack.ONE_CLOCK : (hasEffect() ? Lack.WHOLE_EVENTS : Lack.EFFECT);
+            Lack ofLines = hasEffect() ? Lack.WHOLE_EVENTS : Lack.EFFECT;
+            Lack lack = doubts.contains(Doubt.CLOCKS) ? Lack.ONE_CLOCK : ofLines;
 
             // A stall that was measured at the time of the fault depends on no other line.
             long measured = waits.values().stream()

@@ -133,8 +133,8 @@ final class PartitionLeaders {
     }
 
     private void judgeLeader(long at) {
-        long notBefore =
-                state.at() == at ? context.previousLooks.applyAsLong(state) : (isWatchedAt(at) ? at : Long.MIN_VALUE);
+        long watched = state.at() != at && isWatchedAt(at) ? at : Long.MIN_VALUE;
+        long notBefore = state.at() == at ? context.previousLooks.applyAsLong(state) : watched;
         boolean isCut = cuts.stream().anyMatch(fault -> isAffected(state, fault));
         List<Integer> needed =
                 dead.keySet().stream().filter(node -> involves(state, node)).toList();

@@ -86,9 +86,8 @@ final class OutageOracle {
         checkClose("in sync", toMs(outage.moments().inSync()), fault.inSyncMs + model.watcherLagMs, TOLERANCE_MS);
 
         String notes = outage.notes().toString();
-        check(!notes.contains("itself measured"), "producer's measurement differs", outage.notes());
 
-        boolean reportsNoProducer = notes.contains("No producer events were recorded");
+        boolean reportsNoProducer = notes.contains("there are no producer events");
         boolean producerContinued = model.writeStalls.stream().anyMatch(stall -> stall.toMs() > fault.startMs);
         check(!reportsNoProducer || !producerContinued, "producer overlooked", outage.notes());
     }

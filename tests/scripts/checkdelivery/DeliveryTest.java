@@ -42,10 +42,12 @@ class DeliveryTest extends DeliveryFixture {
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
         List<Stall> stalls = new CopyOnWriteArrayList<>();
+        List<Stall> reportedWhileLasting = new CopyOnWriteArrayList<>();
         var listener = new SendListener() {
             @Override
             public void onCoverage(Coverage coverage, int partitions) {
                 stalls.addAll(coverage.stalls());
+                reportedWhileLasting.addAll(coverage.waiting());
             }
         };
         Sender producer = TestSenders.observed(settings -> listener, withLedger("--rate", "250"));
@@ -76,7 +78,9 @@ class DeliveryTest extends DeliveryFixture {
                 List.of("pass", count, count),
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")));
 
-        // On a busy machine, the producer's start may cause another stall. Each partition may extend a stall.
+        assertTrue(
+                reportedWhileLasting.stream().anyMatch(stall -> stall.length().toSeconds() >= 1),
+                reportedWhileLasting.toString());
         assertTrue(stalls.stream().allMatch(Stall::hasEnded), stalls.toString());
     }
 

@@ -25,6 +25,7 @@ import scripts.lib.analysis.outage.GroupOutage;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.report.ReportTest;
+import scripts.lib.core.events.Event;
 import scripts.lib.experiments.lab.LabChartsTest;
 import support.FinishedLab;
 import support.Golden;
@@ -188,12 +189,31 @@ class ClassicLabTest {
         assertTrue(counts.containsKey("grown") && counts.containsKey("shrunk"), notebook);
     }
 
+    /** The producer must have reported the stall, and a record must have waited at least that long. */
+    private static void assertProducerSaw(Gap gap) {
+        List<Event> ofPartition = events.stream()
+                .map(Event::new)
+                .filter(event ->
+                        event.type().matches("ack|stall") && event.partition().equals(gap.of()))
+                .toList();
+
+        assertTrue(
+                ofPartition.stream()
+                        .anyMatch(event -> event.has("ms")
+                                && Math.abs(event.number("ms") - gap.phases().sum()) <= 50),
+                "The producer reported no such stall: " + gap);
+        assertTrue(
+                ofPartition.stream().anyMatch(event -> event.whole("latencyUs", 0) / 1e3 >= gap.ms() - 50),
+                "No record waited that long: " + gap);
+    }
+
     @Test
     void thePhasesOfEachOutageAddUp() {
         for (Outage outage : outages) {
             assertNotNull(outage.moments().elected(), outage.toString());
             for (Gap gap : outage.partitions()) {
                 assertEquals(gap.ms(), gap.phases().sum(), 1, gap.toString());
+                assertProducerSaw(gap);
             }
             assertConsumersRecover(outage.consumers());
         }

@@ -7,9 +7,8 @@ import scripts.lib.core.events.Event;
 
 /**
  * Finds missing lines by their numbers, and wrong clocks by the order of the lines. A line that stands between two
- * lines
- * of one process was written between them, so its time must lie between theirs. Files that were joined have no such
- * lines.
+ * lines of one process was written between them, so its time must lie between theirs. Files that were joined have no
+ * such lines.
  */
 final class LineOrder {
     /** A busy machine may write an event this long after it has taken its time. */

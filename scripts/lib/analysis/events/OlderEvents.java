@@ -166,8 +166,7 @@ final class OlderEvents {
 
     /**
      * Returns a function that tells when an older watcher had last seen the previous state. A watcher reports
-     * everything
-     * at its start, and only changes afterwards, so an event that repeats a state marks another start.
+     * everything at its start, and only changes afterwards, so an event that repeats a state marks another start.
      *
      * @param sightings in chronological order
      */

@@ -54,8 +54,7 @@ public final class OutageGate {
         String where = groups.stream()
                 .filter(group -> group.stall().least() > writes.least())
                 .max(Comparator.comparingLong(group -> group.stall().least()))
-                .map(group -> " in the consumer group " + group.group()
-                        + (group.stall().isBounded() ? "" : ", which was stuck or had been killed"))
+                .map(OutageGate::locate)
                 .orElse("");
 
         Range range = objective.figure() == Figure.STALL ? writes.max(outage.consumerStall()) : writes;
@@ -73,6 +72,11 @@ public final class OutageGate {
                 "can't be checked for " + subject + ". " + describe(range) + Outage.ENGLISH.text(range.lack().key);
         };
         return new Finding(objective, subject, range, result, "The SLO " + objective.text() + " " + outcome);
+    }
+
+    private static String locate(GroupOutage group) {
+        boolean isOver = group.partitions().stream().allMatch(Gap::ended);
+        return " in the consumer group " + group.group() + (isOver ? "" : ", whose events end before it caught up");
     }
 
     private static String describe(Range range) {

@@ -21,8 +21,7 @@ import scripts.lib.faults.timeline.InjectedFault;
  *
  * <p>A node that was killed and started again counts as dead until it has left the ISR, whose entry is old. The last
  * member never leaves, but is elected again. A leader that is alone in the ISR may be below the min ISR, so it is
- * usable
- * only if it acknowledges a record, or once another replica has joined.
+ * usable only if it acknowledges a record, or once another replica has joined.
  */
 final class PartitionLeaders {
     /** A restarted node has registered by then, which removes its old entries from the ISRs. */

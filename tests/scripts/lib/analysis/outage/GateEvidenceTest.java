@@ -107,7 +107,7 @@ class GateEvidenceTest extends OutageEvents {
         member(15_000, "member", "state", "end");
         join(30_000);
 
-        assertGate("stall=4s", Cli.MISSED, "9.00 s in the consumer group g");
+        assertGate("stall=4s", Cli.MISSED, "9.00 s in the consumer group g.");
         assertGate("slowest-record=4s", Cli.MISSED, "9.00 s");
     }
 
@@ -118,6 +118,7 @@ class GateEvidenceTest extends OutageEvents {
         process(5, 300, 310);
 
         assertGate("slowest-record=10s", Cli.MISSED, "at least 19.");
+        assertGate("stall=10s", Cli.MISSED, "group g, whose events end before it caught up.");
     }
 
     @Test

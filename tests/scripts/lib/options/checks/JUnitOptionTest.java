@@ -2,6 +2,7 @@ package scripts.lib.options.checks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,10 +74,12 @@ class JUnitOptionTest {
     }
 
     @Test
-    void aMissingArgumentFileOfCrashTestSetsTheReportAside() throws Exception {
-        TestCluster.run(CrashTest::run, "--junit", report.toString(), "@" + directory.resolve("missing"))
-                .exits(Cli.USAGE);
+    void aDamagedArgumentFileOfCrashTestSetsTheReportAside() throws Exception {
+        Path arguments = Files.writeString(directory.resolve("args"), "--input \"orders\n");
 
+        TestCluster.Run run = TestCluster.run(CrashTest::run, "--junit", report.toString(), "@" + arguments);
+
+        assertTrue(run.exits(Cli.USAGE).err().contains("A quote isn't closed"), run.err());
         assertSetAside();
     }
 

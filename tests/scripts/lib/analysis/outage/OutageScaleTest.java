@@ -44,31 +44,37 @@ class OutageScaleTest {
 
     /**
      * The analysis must examine only the stalls near each fault. It creates an object for each stall that it examines,
-     * so the allocated memory measures its work regardless of the machine's speed.
+     * so the allocated memory measures its work regardless of the machine's speed. A run that is twenty times as long
+     * then takes twenty times the work, and not four hundred times.
      */
     @Test
     void examinesOnlyTheStallsNearEachFault() {
-        long oneFaultBytes = bytesAllocatedByAnalysis(1);
-        long manyFaultsBytes = bytesAllocatedByAnalysis(100);
+        // The first analysis in a JVM also loads classes, which would make the short run look expensive.
+        bytesAllocatedByAnalysis(1);
+
+        long shortRunBytes = bytesAllocatedByAnalysis(50);
+        long longRunBytes = bytesAllocatedByAnalysis(1000);
 
         assertTrue(
-                manyFaultsBytes < 5 * oneFaultBytes,
-                "1 fault allocated " + oneFaultBytes + " bytes, but 100 faults allocated " + manyFaultsBytes);
+                longRunBytes < 30 * shortRunBytes,
+                "50 faults allocated " + shortRunBytes + " bytes, but 1,000 faults allocated " + longRunBytes);
     }
 
-    /** Analyzes 50 s with one record per millisecond and evenly spaced faults. */
+    /** Analyzes a run with a fault every ten seconds, each of which stalls all partitions. */
     private static long bytesAllocatedByAnalysis(int faultCount) {
-        int durationMs = 50_000;
-        int faultIntervalMs = durationMs / faultCount;
+        int faultIntervalMs = 10_000;
+        int faultMs = 2000;
         RunEvidence evidence = new RunEvidence(true);
-        for (int sentMs = 0; sentMs < durationMs; sentMs++) {
-            if (sentMs % faultIntervalMs == 200) {
+        for (int sentMs = 0; sentMs < faultCount * faultIntervalMs; sentMs += 100) {
+            int phaseMs = sentMs % faultIntervalMs;
+            if (phaseMs == faultMs) {
                 evidence.add("", killEvent(sentMs));
             }
-            if (sentMs % faultIntervalMs == 400) {
+            if (phaseMs == faultMs + 2 * OUTAGE_MS) {
                 evidence.add("", event(sentMs, "restored", Map.of("node", 1)));
             }
-            evidence.add("", ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
+            int waitMs = phaseMs < faultMs ? 0 : faultMs + OUTAGE_MS - phaseMs;
+            evidence.add("", ackEvent(sentMs, sentMs + Math.max(ACK_LATENCY_MS, waitMs)));
         }
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -77,6 +83,7 @@ class OutageScaleTest {
         long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
 
         assertEquals(faultCount, findings.outages().size());
+        assertEquals(3, findings.outages().getLast().partitions().size());
         return bytes;
     }
 

@@ -11,8 +11,11 @@
 package scripts;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +23,7 @@ import scripts.lib.cluster.health.ClusterHealth;
 import scripts.lib.cluster.health.HealthEvent;
 import scripts.lib.cluster.health.HealthQuery;
 import scripts.lib.cluster.health.HealthScreen;
-import scripts.lib.cluster.health.RestartForecast;
+import scripts.lib.cluster.health.RestartVerdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.cli.StandardStream;
@@ -47,11 +50,14 @@ import scripts.lib.options.cluster.NodesFolder;
 public class Health implements Callable<Integer> {
     @Option(
             names = "--restart",
-            paramLabel = "NODE",
-            description = "Check whether this node can restart safely. The exit code is 0 if the quorum would survive"
-                    + " and writes with acks=all would still succeed. The exit code is 12 if the restart is unsafe, and"
-                    + " 14 if the check is inconclusive.")
-    String restart;
+            paramLabel = "NODE...",
+            hideParamSyntax = true,
+            arity = "1..*",
+            split = ",",
+            description = "Check whether these nodes can restart safely at the same time. The exit code is 0 if the"
+                    + " quorum would survive and writes with acks=all would still succeed. The exit code is 12 if the"
+                    + " restart is unsafe, and 14 if the check is inconclusive.")
+    List<String> restart = List.of();
 
     @Mixin
     NodesFolder home = new NodesFolder();
@@ -72,16 +78,17 @@ public class Health implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         home.connectIfTyped(common);
-        Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
-        ClusterHealth health = HealthQuery.run(common, nodeToRestart, home.dataDir);
-        Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));
+        Set<Integer> restarting = restart.stream().map(Health::parseNodeId).collect(Collectors.toSet());
+        ClusterHealth health = HealthQuery.run(common, restarting, home.dataDir);
+        Optional<RestartVerdict> verdict =
+                restarting.isEmpty() ? Optional.empty() : Optional.of(RestartVerdict.of(health, restarting));
 
-        common.emit("health", HealthEvent.fields(health, forecast));
+        common.emit("health", HealthEvent.fields(health, verdict));
         if (!common.json) {
-            print(new HealthScreen(health), forecast);
+            print(new HealthScreen(health), verdict);
             health.notes().forEach(note -> common.say("Note: %s", note));
         }
-        return forecast.map(RestartForecast::exitCode).orElseGet(health::exitCode);
+        return verdict.map(RestartVerdict::exitCode).orElseGet(health::exitCode);
     }
 
     private static int parseNodeId(String argument) {
@@ -92,9 +99,9 @@ public class Health implements Callable<Integer> {
         return Integer.parseInt(id);
     }
 
-    private void print(HealthScreen screen, Optional<RestartForecast> forecast) {
+    private void print(HealthScreen screen, Optional<RestartVerdict> verdict) {
         int width = TerminalWidth.of(common.out);
-        for (String line : screen.lines(forecast, width)) {
+        for (String line : screen.lines(verdict, width)) {
             common.out.println(TerminalWidth.wrap(line, width));
         }
     }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 198c3ef7
+// The formatter notices an edit by this checksum: 4de2393b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -71,6 +71,7 @@ import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -92,7 +93,7 @@ import picocli.CommandLine.TypeConversionException;
  *
  * <p>A {@link NodeRuntime} reaches the nodes as containers, as local processes, or through the user's own commands.
  * For a container, the essential call is {@code engine.killContainerCmd(id)}, and for a process, it is
- * {@code process.signal("KILL")}. Before that, the {@link Predictor} asks Kafka whether the quorum and the partitions
+ * {@code process.signal("KILL")}. Before that, the {@link Planner} asks Kafka whether the quorum and the partitions
  * would survive.
  *
  * <p>After the script's own code come the Kafka rules and requests that it uses. You can stop reading at
@@ -155,7 +156,10 @@ public class KillNode implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Don't wait for the restored nodes.")
     boolean noWait;
 
-    @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show what would happen, but change nothing. The exit code is 12 if the fault would be refused.")
     boolean dryRun;
 
     @Option(
@@ -205,16 +209,24 @@ public class KillNode implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
+        boolean lacksStartCommand = accessOptions.access().isExternal() && accessOptions.startCommand == null;
+        if (lasting != null
+                && !restore
+                && lacksStartCommand
+                && (!dryRun || injector.runtime().canAct())) {
+            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+        }
+
         Duration effectTimeout =
                 lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
         FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
         } else if (dryRun) {
-            Plan plan = injector.plan(fault);
+            Plan plan = injector.preview(fault);
             report.nameContainers(plan.nodes());
-            plan.describeDryRun().forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
+            plan.endDryRun(output::say);
         } else if (lasting == null) {
             Injector.Injection injection = injector.inject(fault, report);
             report.printImpact(injection);
@@ -223,17 +235,10 @@ public class KillNode implements Callable<Integer> {
             injectForAWhile(injector, fault, report);
         }
 
-        if (dryRun) {
-            output.say("Nothing was done.");
-        }
         return OK;
     }
 
     private void injectForAWhile(Injector injector, FaultRequest fault, FaultReport report) throws Exception {
-        if (injector.runtime().kind() == RuntimeKind.EXTERNAL && accessOptions.startCommand == null) {
-            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
-        }
-
         Injector.Injection injection;
         try {
             injection = injector.inject(fault, report);
@@ -245,7 +250,7 @@ public class KillNode implements Callable<Integer> {
             Thread.sleep(remainingMs);
         } finally {
             injector.restore(injector.affected(), report);
-            injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
+            injector.affected().forEach(report::sayRestored);
         }
         awaitRejoining(injector, injector.affected());
         requireEffect(injection);
@@ -285,8 +290,12 @@ public class KillNode implements Callable<Integer> {
         report.nameContainers(failed);
 
         if (dryRun) {
+            if (injector.runtime().canAct()) {
+                failed.forEach(injector.runtime()::requireRestorable);
+            }
             failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state()));
             output.emit("forecast", new ForecastEvent("restore", Target.ids(failed), false, List.of(), List.of()));
+            output.say("Nothing was done.");
         } else {
             injector.restore(failed, report);
             try {
@@ -294,7 +303,7 @@ public class KillNode implements Callable<Integer> {
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }
-            failed.forEach(node -> report.printResult(node, "restored", node.label()));
+            failed.forEach(report::printRestored);
         }
     }
 
@@ -319,10 +328,7 @@ public class KillNode implements Callable<Integer> {
         public Injection inject(FaultRequest fault, Listener listener) throws Exception {
             Plan plan = plan(fault);
             runtime.require(fault.mode());
-            if (plan.isRefused()) {
-                throw new Exit(REFUSED, "Refused to " + plan.describe() + " Use --force to proceed anyway.");
-            }
-
+            plan.requireAllowed();
             listener.beforeFault(plan);
             if (runtime.kind() == RuntimeKind.EXTERNAL) {
                 return injectAndConfirm(plan, listener);
@@ -356,19 +362,27 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** Predicts the effects of a fault without changing anything. */
-        public Plan plan(FaultRequest fault) throws Exception {
+        /** Plans a fault for a dry run. Without any command, an external cluster gets only the forecast. */
+        public Plan preview(FaultRequest fault) throws Exception {
+            Plan plan = plan(fault);
+            if (runtime.canAct()) {
+                runtime.require(fault.mode());
+            }
+            return plan;
+        }
+
+        Plan plan(FaultRequest fault) throws Exception {
             List<Target> known = runtime.nodes();
             List<Target> nodes = select(known, fault.targets());
             for (Target node : nodes) {
                 runtime.requireControl(node);
-                runtime.requireReversible(node, fault);
+                runtime.requirePossible(node, fault);
                 if (node.state() == Target.State.DOWN || node.state() == fault.mode().lastingState) {
                     String advice = "To restore it, run './jbang start-node " + node.id() + "'.";
                     throw new Exit(FAILED, node.name() + " is already " + node.state() + ". " + advice);
                 }
             }
-            return new Predictor(clientsFor(known), known, runtime.linkFaults()).predict(fault, nodes);
+            return new Planner(clientsFor(known), known, runtime.linkFaults()).plan(fault, nodes);
         }
 
         /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
@@ -589,19 +603,39 @@ public class KillNode implements Callable<Integer> {
 
     /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
     public record Plan(
-            FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController, String clusterId) {
+            FaultRequest fault,
+            List<Target> nodes,
+            List<Effect> effects,
+            List<Impact> impacts,
+            int activeController,
+            String clusterId) {
+        static Plan unknown(FaultRequest fault, List<Target> nodes, String reason) {
+            return new Plan(fault, nodes, List.of(Effect.unknown(reason)), List.of(), ImpactModel.NONE, null);
+        }
+
         boolean isRefused() {
             return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
+        }
+
+        public void requireAllowed() {
+            if (isRefused()) {
+                throw new Exit(REFUSED, "Refused to " + describe() + " Use --force to proceed anyway.");
+            }
+        }
+
+        /** Ends a dry run with the exit code that the fault itself would have. */
+        public void endDryRun(Consumer<String> messages) {
+            messages.accept("Would " + fault.mode() + " " + labels(nodes) + ".");
+            messages.accept(impact());
+            if (isRefused()) {
+                throw new Exit(REFUSED, "This fault requires --force. Nothing was done.");
+            }
+            messages.accept("Nothing was done.");
         }
 
         /** Returns the text that follows "About to" or "Refused to". */
         public String describe() {
             return fault.mode() + " " + labels(nodes) + ". " + impact();
-        }
-
-        public List<String> describeDryRun() {
-            String action = "Would " + fault.mode() + " " + labels(nodes) + ".";
-            return isRefused() ? List.of(action, impact(), "This fault requires --force.") : List.of(action, impact());
         }
 
         private String impact() {
@@ -620,9 +654,12 @@ public class KillNode implements Callable<Integer> {
      * A node, as its runtime knows it.
      *
      * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
-     * @param roles the value of process.roles, or an empty string if it is unknown
+     * @param roles the value of process.roles, {@link #OBSERVER}, or an empty string if it is unknown
      */
     public record Target(int id, String name, String host, int port, String roles, State state) {
+        /** A node that follows the quorum, but is neither a voter nor a listed broker, such as a new controller. */
+        public static final String OBSERVER = "observer";
+
         public static boolean areAllDown(List<Target> nodes) {
             return nodes.stream().allMatch(node -> node.state == State.DOWN);
         }
@@ -638,6 +675,10 @@ public class KillNode implements Callable<Integer> {
         boolean isGoneIn(ClusterState cluster) {
             if (state != State.UNKNOWN) {
                 return !isRunning();
+            } else if (roles.equals(OBSERVER)) {
+                return cluster.activeQuorum()
+                        .filter(quorum -> !quorum.isFetching(id))
+                        .isPresent();
             }
 
             PortState seen = cluster.portOf(id);
@@ -663,7 +704,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         boolean isBroker() {
-            return !roles.equals("controller");
+            return !roles.equals("controller") && !roles.equals(OBSERVER);
         }
 
         boolean isVoter() {
@@ -710,8 +751,16 @@ public class KillNode implements Callable<Integer> {
         /** Refuses a node that the runtime lists, but can't act on. */
         default void requireControl(Target node) {}
 
-        /** Refuses a fault that couldn't be undone. */
-        default void requireReversible(Target node, FaultRequest fault) {}
+        /** Refuses a fault that couldn't be injected into this node, or couldn't be undone. */
+        default void requirePossible(Target node, FaultRequest fault) {}
+
+        /** Refuses a node that couldn't be restored. */
+        default void requireRestorable(Target node) {}
+
+        /** Returns false if the user has given no way to reach the nodes, which is enough for a forecast. */
+        default boolean canAct() {
+            return true;
+        }
 
         /** Replaces a name that only this runtime knows with the node's ID. */
         default String translate(String word) {
@@ -977,7 +1026,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public void requireReversible(Target node, FaultRequest fault) {
+        public void requirePossible(Target node, FaultRequest fault) {
             JsonNode settings = inspect(node).path("HostConfig");
             boolean isPortChosen = containerOf(node).publishes(node.toNode())
                     && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port());
@@ -1790,8 +1839,9 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Any cluster that the user's own commands control. Its nodes are its brokers and the voters of its quorum. */
+    /** Any cluster that the user's own commands control. Its nodes are those that its brokers and its quorum list. */
     record External(Clients clients, String killCommand, String startCommand) implements NodeRuntime {
+        private static final int CONTROLLER_TIMEOUT_MS = 3_000;
         private static final int MAX_QUOTED_CHARACTERS = 500;
 
         /** Matches an IP address, or a host name that doesn't start with a dot or a hyphen. */
@@ -1805,10 +1855,28 @@ public class KillNode implements Callable<Integer> {
 
         @Override
         public Instant restore(Target node) throws Exception {
+            requireRestorable(node);
+            return run(filled(startCommand, node, "start"), clients.timeout());
+        }
+
+        @Override
+        public void requireRestorable(Target node) {
             if (startCommand == null) {
                 throw new Exit(USAGE, "To start a node, specify --start-command.");
             }
-            return run(filled(startCommand, node, "start"), clients.timeout());
+            filled(startCommand, node, "start");
+        }
+
+        @Override
+        public void requirePossible(Target node, FaultRequest fault) {
+            if (killCommand != null) {
+                filled(killCommand, node, fault.mode().toString());
+            }
+        }
+
+        @Override
+        public boolean canAct() {
+            return killCommand != null || startCommand != null;
         }
 
         @Override
@@ -1827,7 +1895,44 @@ public class KillNode implements Callable<Integer> {
             for (Node broker : brokers) {
                 nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
             }
+
+            // Only a dynamic quorum can have a controller without a vote. Otherwise, a silent observer is a former
+            // broker.
+            List<Integer> observers = state.sample().stream()
+                    .flatMap(quorum ->
+                            quorum.observerIds().stream().filter(id -> quorum.isDynamic() || quorum.isFetching(id)))
+                    .filter(id -> !nodes.containsKey(id))
+                    .toList();
+            List<Node> controllers = observers.isEmpty() ? List.of() : listControllers(state);
+            for (int id : observers) {
+                Node address = controllers.stream()
+                        .filter(node -> node.id() == id)
+                        .findAny()
+                        .orElse(new Node(id, "", -1));
+                nodes.put(id, target(address, Target.OBSERVER));
+            }
             return List.copyOf(nodes.values());
+        }
+
+        /**
+         * Only a controller knows the address of one without a vote. Its port may be hidden, or need other settings.
+         */
+        private List<Node> listControllers(ClusterState state) throws InterruptedException {
+            int leaderId = state.sample().orElseThrow().leader();
+            Optional<Node> leader = state.voters().stream()
+                    .filter(voter -> voter.id() == leaderId && !voter.isEmpty())
+                    .findAny();
+            if (leader.isEmpty() || !(killCommand + startCommand).contains("{host}")) {
+                return List.of();
+            }
+
+            boolean isPlain = Endpoint.respondsInPlaintext(leader.get());
+            Clients direct = isPlain ? clients.with(Map.of("security.protocol", "PLAINTEXT")) : clients;
+            try (NodeClient client = new NodeClient(direct, leader.get())) {
+                return client.describe(CONTROLLER_TIMEOUT_MS).nodes();
+            } catch (NodeClient.Failure e) {
+                return List.of();
+            }
         }
 
         @Override
@@ -1958,19 +2063,18 @@ public class KillNode implements Callable<Integer> {
 
             QuorumSample earlier = before.activeQuorum().orElse(null);
             QuorumSample later = now.activeQuorum().orElse(null);
-            if (earlier == null || !earlier.followers().contains(node)) {
+            if (earlier == null || !earlier.isFetching(node)) {
                 return false;
             } else if (later == null) {
                 // A lost quorum speaks only for a node that is out of reach, and without which there is no majority.
-                boolean isNeeded =
-                        (earlier.followers().size() - 1) * 2 <= earlier.voters().size();
+                boolean isNeeded = earlier.followers().contains(node)
+                        && (earlier.followers().size() - 1) * 2
+                                <= earlier.voters().size();
                 return now.status().isLeaderless() && !hasResponded && isNeeded;
             }
 
             // A new leader hasn't heard from any follower yet, so an election says nothing about those.
-            return later.epoch() > earlier.epoch()
-                    ? earlier.leader() == node
-                    : !later.followers().contains(node);
+            return later.epoch() > earlier.epoch() ? earlier.leader() == node : !later.isFetching(node);
         }
 
         private static boolean isUnfenced(int node, ClusterState state) {
@@ -2205,7 +2309,7 @@ public class KillNode implements Callable<Integer> {
                     case "random" -> {
                         List<Target> running = new ArrayList<>(known);
                         running.removeAll(chosen);
-                        running.removeAll(Predictor.findGone(clients, known));
+                        running.removeAll(Planner.findGone(clients, known));
                         Collections.shuffle(running);
                         running.stream().findFirst().ifPresent(chosen::add);
                     }
@@ -2341,27 +2445,21 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Compares the cluster without the nodes that are already gone, and the cluster without the targets too. */
-    public record Predictor(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
-        Plan predict(FaultRequest fault, List<Target> targets) throws Exception {
+    /** Collects the evidence for the forecast of a fault. Unlike health, it doesn't watch the replicas. */
+    public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.LinkFaults> links) {
+        Plan plan(FaultRequest fault, List<Target> targets) throws Exception {
             try (ClusterObserver observer = ClusterObserver.open(clients, scopeFor(known))) {
                 ClusterState state = observer.await(this::isEnough, clients.timeout());
                 if (state.status() == QuorumStatus.FAILED) {
-                    Effect failed =
-                            Effect.unknown("the request for the quorum failed: " + observer.quorumError.getMessage());
-                    return new Plan(fault, targets, List.of(failed), ImpactModel.NONE, null);
+                    String reason = "the request for the quorum failed: " + observer.quorumError.getMessage();
+                    return Plan.unknown(fault, targets, reason);
                 }
-                return predict(fault, targets, state, observer.contact);
+                return plan(fault, targets, state, observer.contact);
             } catch (Contact.Unreachable e) {
                 if (!e.problems.contains(Endpoint.SILENT)) {
                     throw e;
                 }
-                return new Plan(
-                        fault,
-                        targets,
-                        List.of(Effect.unknown("no broker responded within --timeout")),
-                        ImpactModel.NONE,
-                        null);
+                return Plan.unknown(fault, targets, "no broker responded within --timeout");
             }
         }
 
@@ -2389,45 +2487,82 @@ public class KillNode implements Callable<Integer> {
                     && !state.seenFetching().contains(node.id());
         }
 
-        private Plan predict(FaultRequest fault, List<Target> targets, ClusterState state, Contact contact)
+        private Plan plan(FaultRequest fault, List<Target> targets, ClusterState state, Contact contact)
                 throws InterruptedException {
             List<Integer> failing = Target.ids(targets);
-            List<Integer> liveBrokers = idsOf(node -> node.isBroker() && !node.isGoneIn(state));
-            Node broker = state.usableBrokers().stream().findFirst().orElse(contact.node());
-            PeerQuery peers = new PeerQuery(state, failing);
+            List<Integer> reachable = idsOf(node -> node.isBroker() && !node.isGoneIn(state));
+            List<Node> serving = state.brokers().stream()
+                    .filter(node -> !node.isFenced() && reachable.contains(node.id()))
+                    .toList();
+            BrokerEvidence brokers = new BrokerEvidence(clients, state, serving, failing);
 
             List<Mismatch> mismatches = List.of();
-            List<Effect> effects = new ArrayList<>();
-            try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, broker), contact)) {
-                ConnectedAdmin.turnTo(client.admin(), broker, clients.timeoutMs());
-                mismatches = peers.findMismatches(client.admin(), liveBrokers, clients.timeoutMs());
-                TopicForecast topics = TopicForecast.query(client.admin(), liveBrokers, failing, clients.timeoutMs());
-                List<Integer> listed = ClusterNodes.ids(state.brokers());
-                if (topics.partitions().stream()
-                        .allMatch(each -> each.followsKafkasRules(contact.view().isApacheKafka(), listed))) {
-                    ImpactModel before = modelOf(state, mismatches);
-                    effects.addAll(topics.effects(before, before.without(failing)));
-                    topics.unreachableLeaders(before.without(failing), failing, findOutOfReach(state, peers, failing))
-                            .ifPresent(effects::add);
-                } else {
-                    effects.add(Effect.unknown("the server's metadata doesn't follow Apache Kafka's rules"));
-                }
+            TopicEvidence topics = new TopicEvidence(List.of(), 0, Set.of(), Set.of());
+            Optional<String> obstacle;
+            Node source = state.usableBrokers().stream().findFirst().orElse(contact.node());
+            try (var client = new ConnectedAdmin(ConnectedAdmin.create(clients, source), contact)) {
+                ConnectedAdmin.turnTo(client.admin(), source, clients.timeoutMs());
+                Peers peers = brokers.peers();
+                mismatches = brokers.findMismatches(peers);
+                List<Integer> failingBrokers =
+                        reachable.stream().filter(failing::contains).toList();
+                topics = TopicEvidence.query(client.admin(), peers, failingBrokers, clients.timeoutMs());
+                obstacle = topics.findObstacle(contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()));
             } catch (ExecutionException e) {
-                effects.add(Effect.unknown(String.valueOf(e.getCause().getMessage())));
+                obstacle = Optional.of(String.valueOf(e.getCause().getMessage()));
             }
 
-            ImpactModel after = modelOf(state, mismatches).without(failing);
-            effects.addAll(0, quorumEffects(state, after));
+            ImpactModel cluster = modelOf(state, topics);
+            var evidence = new StopEvidence(
+                    cluster,
+                    mismatches,
+                    obstacle.isEmpty() ? topics.partitions() : List.of(),
+                    topics.unclean(),
+                    obstacle.isEmpty() ? findDoubtful(state, brokers, topics) : Set.of(),
+                    topics.unlisted(),
+                    StopEvidence.Survey.NONE);
+            StopForecast forecast = new StopForecast(evidence, failing);
+
+            List<Effect> effects = quorumEffects(state, forecast.after);
+            if (obstacle.isPresent()) {
+                effects.add(Effect.unknown(obstacle.get()));
+            } else {
+                effects.addAll(ForecastText.aboutPartitions(
+                        forecast, topics.partitions().size()));
+                effects.addAll(findGaps(topics, brokers));
+            }
+            if (forecast.reliesOnReplicas && effects.stream().noneMatch(Effect::isHarmful)) {
+                String check = "./jbang health --restart "
+                        + failing.stream().map(String::valueOf).collect(joining(" "));
+                effects.add(Effect.note(
+                        Effect.ASSUMPTION,
+                        "This assumes that the other in-sync replicas work, which '" + check + "' checks."));
+            }
             return new Plan(
-                    fault, targets, effects, after.controller(), contact.view().clusterId());
+                    fault,
+                    targets,
+                    effects,
+                    forecast.impacts,
+                    cluster.controller(),
+                    contact.view().clusterId());
         }
 
-        /** Returns the brokers that Kafka would still make leaders, although this client can't use them. */
-        private List<Integer> findOutOfReach(ClusterState state, PeerQuery peers, List<Integer> failing) {
-            return idsOf(node -> !failing.contains(node.id())
-                    && (state.portOf(node.id()) == PortState.REJECTS
-                            || peers.hasFailedToRespond(node.id())
-                            || (node.isGoneIn(state) && isFetching(node, state))));
+        /**
+         * Returns the brokers that Kafka still counts on, although this client can't use them or they lack metadata.
+         */
+        private Set<Integer> findDoubtful(ClusterState state, BrokerEvidence brokers, TopicEvidence topics) {
+            Set<Integer> doubtful = new TreeSet<>(topics.unlisted());
+            doubtful.addAll(brokers.brokersWhose(
+                    Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
+            doubtful.addAll(idsOf(node -> node.isBroker() && node.isGoneIn(state) && isFetching(node, state)));
+
+            // A new leader hasn't heard from any broker yet, so only an old time is a reason for doubt.
+            state.activeQuorum()
+                    .ifPresent(quorum -> doubtful.addAll(brokers.brokersWhose(any -> true).stream()
+                            .filter(id -> quorum.replica(id).lastCaughtUpMs() >= 0
+                                    && !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                            .toList()));
+            return doubtful;
         }
 
         private static boolean isFetching(Target node, ClusterState state) {
@@ -2435,58 +2570,61 @@ public class KillNode implements Callable<Integer> {
         }
 
         private List<Effect> quorumEffects(ClusterState state, ImpactModel after) {
-            if (state.status() == QuorumStatus.DENIED) {
-                return List.of(new Effect(Effect.Risk.HARM, Effect.QUORUM_DENIED, "quorum-denied", List.of()));
-            } else if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
-                String sentence = "The links between the remaining nodes can't be checked.";
-                return List.of(quorumEffect(after), new Effect(Effect.Risk.NONE, sentence, "links-unknown", List.of()));
+            List<Effect> effects = new ArrayList<>();
+            effects.add(
+                    switch (state.status()) {
+                        case DENIED -> Effect.harm("quorum-denied", Effect.QUORUM_DENIED);
+                        case NOT_SHOWN, UNKNOWN, FAILED ->
+                            Effect.harm(
+                                    "quorum-unknown",
+                                    "The quorum is unknown, because the active controller didn't respond.");
+                        case ACTIVE, NO_LEADER, LOST, UNSUPPORTED -> ForecastText.aboutQuorum(after);
+                    });
+            if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
+                effects.add(Effect.note("links-unknown", "The links between the remaining nodes can't be checked."));
             }
-            return List.of(quorumEffect(after));
+            return effects;
+        }
+
+        /** Says what the forecast of the partitions couldn't see. */
+        private static List<Effect> findGaps(TopicEvidence topics, BrokerEvidence brokers) {
+            List<Effect> gaps = new ArrayList<>();
+            if (topics.hiddenCount() > 0) {
+                String sentence = "The impact on " + Phrases.countOf(topics.hiddenCount(), "topic")
+                        + " is unknown, because the principal lacks DESCRIBE.";
+                gaps.add(Effect.harm("hidden", sentence, topics.hiddenCount()));
+            }
+            if (!brokers.brokersWhose(outcome -> outcome != SettingsResponse.Outcome.READ)
+                    .isEmpty()) {
+                gaps.add(Effect.note(
+                        "defaults-unknown",
+                        "A broker may have a higher min ISR or other listeners, because its settings couldn't"
+                                + " be read."));
+            }
+            return gaps;
         }
 
         /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
-        private ImpactModel modelOf(ClusterState state, List<Mismatch> mismatches) {
-            var faults = Mismatch.addTo(links.orElse(ImpactModel.LinkFaults.NONE), mismatches);
+        private ImpactModel modelOf(ClusterState state, TopicEvidence topics) {
+            var faults = links.orElse(ImpactModel.LinkFaults.NONE);
             List<Integer> voters = idsOf(Target::isVoter);
-            List<Integer> gone = idsOf(node -> node.isGoneIn(state));
-            List<Integer> notVoting = idsOf(node -> node.isGoneIn(state) && !isFetching(node, state));
+            List<Integer> gone = idsOf(node -> node.isGoneIn(state) && !isFetching(node, state));
+            Set<Integer> down = new TreeSet<>(gone);
+            state.brokers().stream().filter(Node::isFenced).forEach(broker -> down.add(broker.id()));
             return switch (state.status()) {
                 case ACTIVE -> {
+                    // An isolated broker doesn't know that it is fenced, but the others no longer have it in their
+                    // ISRs.
                     QuorumSample quorum = state.sample().orElseThrow();
-                    yield new ImpactModel(
-                            quorum.voterIds(), quorum.caughtUp(), quorum.leader(), notVoting, gone, faults);
+                    topics.outsideSharedIsrs().stream()
+                            .filter(id -> quorum.replica(id).lastFetchMs() >= 0 && !quorum.isFetching(id))
+                            .forEach(down::add);
+                    yield new ImpactModel(quorum.voterIds(), quorum.caughtUp(), quorum.leader(), gone, down, faults);
                 }
-                case DENIED, UNSUPPORTED ->
-                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, gone, faults);
-                default -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, gone, faults);
+                case DENIED, UNSUPPORTED, NOT_SHOWN, UNKNOWN, FAILED ->
+                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, down, faults);
+                case NO_LEADER, LOST -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, down, faults);
             };
-        }
-
-        static Effect quorumEffect(ImpactModel after) {
-            long left = after.connectedVoters();
-            int voters = after.voters().size();
-            List<Object> counts = List.of(left, voters);
-            String obstacle =
-                    after.links().cut().isEmpty() ? " able to reach each other" : " connected despite the cut links";
-            String remaining = "With this fault, " + left + " of " + voters + " voters remain" + (left == 1 ? "s" : "")
-                    + (left < after.remainingVoters().size() ? obstacle : "");
-
-            if (after.controller() == ImpactModel.ZOOKEEPER) {
-                String sentence = "The cluster reports no KRaft quorum.";
-                return new Effect(Effect.Risk.NONE, sentence, "zookeeper", counts);
-            } else if (voters == 0) {
-                return new Effect(
-                        Effect.Risk.HARM, "The active controller and the voters are unknown.", "no-voters", counts);
-            } else if (after.controller() == ImpactModel.NONE) {
-                String sentence = "No active controller was found. " + remaining + ".";
-                return new Effect(Effect.Risk.HARM, sentence, "no-controller", counts);
-            } else if (!after.hasQuorum()) {
-                return new Effect(Effect.Risk.HARM, remaining + ", so the quorum is lost.", "lost", counts);
-            } else if (!after.withSlowLinksCut().hasQuorum()) {
-                return new Effect(
-                        Effect.Risk.HARM, remaining + ", but slow links may cost the quorum.", "slow", counts);
-            }
-            return new Effect(Effect.Risk.NONE, remaining + ", so the quorum holds.", "holds", counts);
         }
 
         private List<Integer> idsOf(Predicate<Target> condition) {
@@ -2513,29 +2651,39 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Collects the evidence for {@link Peers}. The voters' addresses matter only if the active controller fails. */
-    static final class PeerQuery {
-        private final ClusterState state;
+    /** Reads the brokers' settings. The voters' addresses are tried only if the active controller is about to fail. */
+    static final class BrokerEvidence {
+        private final List<Node> brokers;
         private final QuorumSample quorum;
         private final PortKnocks knocks = new PortKnocks();
-        private final Map<Integer, BrokerSettings> settings = new HashMap<>();
+        private final Map<Integer, CompletableFuture<SettingsResponse>> responses = new TreeMap<>();
 
-        /** The attempts start at once, so that a firewall's silence passes while the admin client connects. */
-        PeerQuery(ClusterState state, List<Integer> failing) {
-            this.state = state;
+        /** The requests start at once, so that they run while the admin client connects. */
+        BrokerEvidence(Clients clients, ClusterState state, List<Node> brokers, List<Integer> failing) {
+            this.brokers = brokers;
             quorum = state.activeQuorum()
                     .filter(active -> failing.contains(active.leader()))
                     .orElse(new QuorumSample(-1, 0, 0, List.of(), List.of(), List.of()));
             knocks.start(quorum.endpoints());
+            for (Node broker : brokers) {
+                responses.put(
+                        broker.id(), CompletableFuture.supplyAsync(() -> ask(clients, broker), Daemons.NEW_THREAD));
+            }
         }
 
-        List<Mismatch> findMismatches(Admin admin, List<Integer> liveBrokers, int timeoutMs)
-                throws InterruptedException {
-            List<Node> brokers = state.brokers().stream()
-                    .filter(broker -> !broker.isFenced() && liveBrokers.contains(broker.id()))
-                    .toList();
-            ClusterNodes.settings(admin, ConfigResource.Type.BROKER, ClusterNodes.ids(brokers), timeoutMs)
-                    .forEach((id, values) -> settings.put(id, new BrokerSettings(values, Set.of())));
+        private static SettingsResponse ask(Clients clients, Node broker) {
+            try (NodeClient client = new NodeClient(clients, broker)) {
+                return SettingsResponse.ask(client, clients.timeoutMs());
+            } catch (InterruptedException e) {
+                throw new InterruptException(e);
+            }
+        }
+
+        Peers peers() throws ExecutionException, InterruptedException {
+            Map<Integer, BrokerSettings> settings = new TreeMap<>();
+            for (var response : responses.entrySet()) {
+                settings.put(response.getKey(), response.getValue().get().settings());
+            }
 
             // Before version 3.9, only a broker's settings have the voters' addresses.
             List<Node> reported = quorum.endpoints().isEmpty()
@@ -2544,9 +2692,11 @@ public class KillNode implements Callable<Integer> {
                             .findFirst()
                             .orElse(List.of())
                     : quorum.endpoints();
-            Peers peers = new Peers(
+            return new Peers(
                     quorum.leader(), quorum.isDynamic(), quorum.voterIds(), quorum.caughtUp(), reported, settings);
+        }
 
+        List<Mismatch> findMismatches(Peers peers) {
             Map<Node, PortState> ports = new HashMap<>();
             if (quorum.leader() >= 0) {
                 knocks.start(peers.addresses());
@@ -2555,44 +2705,40 @@ public class KillNode implements Callable<Integer> {
             return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
         }
 
-        /** If only some brokers have described their settings, the address of another leads elsewhere or rejects us. */
-        boolean hasFailedToRespond(int broker) {
-            return settings.containsKey(broker)
-                    && !settings.get(broker).isKnown()
-                    && settings.values().stream().anyMatch(BrokerSettings::isKnown);
+        /** Call this after {@link #peers}, which waits for the responses. */
+        List<Integer> brokersWhose(Predicate<SettingsResponse.Outcome> outcome) {
+            return responses.keySet().stream()
+                    .filter(id -> outcome.test(responses.get(id).join().outcome()))
+                    .toList();
         }
     }
 
     /**
      * The topics that the principal can describe.
      *
-     * @param gaps the effects that describe missing evidence
+     * @param hiddenCount how many other topics the failing brokers store
      * @param unclean the topics that allow unclean elections
      * @param unlisted the in-sync brokers that have no address for this client
      */
-    record TopicForecast(
-            List<PartitionReplicas> partitions, List<Effect> gaps, Set<String> unclean, Set<Integer> unlisted) {
-        private static final int MAX_LISTED_TOPICS = 10;
-
-        /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
-        static TopicForecast query(Admin admin, List<Integer> liveBrokers, List<Integer> failing, int timeoutMs)
+    record TopicEvidence(
+            List<PartitionReplicas> partitions, int hiddenCount, Set<String> unclean, Set<Integer> unlisted) {
+        static TopicEvidence query(Admin admin, Peers peers, List<Integer> failingBrokers, int timeoutMs)
                 throws ExecutionException, InterruptedException {
             // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
-            Set<String> hidden = ClusterNodes.topicsOnDisk(
-                    admin, liveBrokers.stream().filter(failing::contains).toList());
+            Set<String> hidden = ClusterNodes.topicsOnDisk(admin, failingBrokers);
             Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get();
             hidden.removeAll(names);
 
-            List<Effect> gaps = new ArrayList<>();
-            if (!hidden.isEmpty()) {
-                String topics = hidden.size() + (hidden.size() == 1 ? " topic" : " topics");
-                String sentence = "The impact on " + topics + " is unknown, because the principal lacks DESCRIBE.";
-                gaps.add(new Effect(Effect.Risk.HARM, sentence, "hidden", List.of(hidden.size())));
+            MinIsrs minIsrs = MinIsrs.query(admin, names, timeoutMs).withDefault(peers.highestMinIsr());
+            if (minIsrs.hasFailure(AuthorizationException.class)) {
+                String reason = "the principal needs DESCRIBE_CONFIGS on the topics to read their min ISR";
+                throw new ExecutionException(new AuthorizationException(reason));
+            } else if (!minIsrs.failures().isEmpty()) {
+                throw minIsrs.failures().values().iterator().next();
             }
 
-            MinIsrs minIsrs = withDefaults(admin, MinIsrs.query(admin, names, timeoutMs), liveBrokers, gaps);
             List<PartitionReplicas> partitions = new ArrayList<>();
             Set<Integer> unlisted = new TreeSet<>();
             for (TopicDescription topic :
@@ -2607,146 +2753,161 @@ public class KillNode implements Callable<Integer> {
 
             MinIsrCap cap = minIsrs.queryCap(admin, partitions, timeoutMs);
             partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
-            return new TopicForecast(
-                    partitions, gaps, minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection), unlisted);
+            Set<String> unclean = minIsrs.topicsWith(MinIsrs.Policy::allowsUncleanElection);
+            return new TopicEvidence(partitions, hidden.size(), unclean, unlisted);
         }
 
-        /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
-        private static MinIsrs withDefaults(Admin admin, MinIsrs minIsrs, List<Integer> liveBrokers, List<Effect> gaps)
-                throws ExecutionException, InterruptedException {
-            if (!minIsrs.failures().isEmpty()) {
-                ExecutionException failure =
-                        minIsrs.failures().values().iterator().next();
-                if (failure.getCause() instanceof AuthorizationException) {
-                    String reason = "the principal needs DESCRIBE_CONFIGS on the topics to read their min ISR";
-                    throw new ExecutionException(new AuthorizationException(reason));
-                }
-                throw failure;
-            }
-
-            try {
-                return minIsrs.withHighestDefault(admin, liveBrokers);
-            } catch (ExecutionException e) {
-                String sentence = "A broker may have a higher min ISR, because the brokers' settings couldn't be read.";
-                gaps.add(new Effect(Effect.Risk.NONE, sentence, "defaults-unknown", List.of()));
-                return minIsrs;
-            }
+        /** Returns the brokers that host a replica, but that no other broker has in an ISR. */
+        Set<Integer> outsideSharedIsrs() {
+            Set<Integer> brokers = new TreeSet<>();
+            partitions.forEach(each -> brokers.addAll(each.replicas()));
+            partitions.stream()
+                    .filter(each -> each.isr().size() > 1)
+                    .forEach(each -> each.isr().forEach(brokers::remove));
+            return brokers;
         }
 
-        /** Returns the effect on the partitions, followed by anything that makes it uncertain. */
-        List<Effect> effects(ImpactModel before, ImpactModel after) {
-            Effect expected = effect(before, after);
-            Effect worstCase = effect(before, after.withSlowLinksCut());
-
-            List<Effect> effects = new ArrayList<>(List.of(expected));
-            if (!worstCase.equals(expected)) {
-                String sentence = "Slow links may stop writes to more partitions.";
-                effects.add(new Effect(
-                        worstCase.isHarmful() ? Effect.Risk.HARM : Effect.Risk.NONE,
-                        sentence,
-                        "slow-links",
-                        List.of()));
+        /** Returns why nothing can be predicted for these partitions, if that is so. */
+        Optional<String> findObstacle(boolean isApacheKafka, List<Integer> listedBrokers) {
+            if (!partitions.stream().allMatch(each -> each.followsKafkasRules(isApacheKafka, listedBrokers))) {
+                return Optional.of("the server's metadata doesn't follow Apache Kafka's rules");
             }
-            uncleanElections(before, after).ifPresent(effects::add);
-            effects.addAll(gaps);
+            return Optional.of("the broker doesn't report min.insync.replicas")
+                    .filter(reason ->
+                            partitions.stream().anyMatch(each -> each.minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR));
+        }
+    }
+
+    /** Turns a forecast into sentences, and marks those for which a fault is refused. */
+    static final class ForecastText {
+        private static final int MAX_NAMES = 10;
+
+        static Effect aboutQuorum(ImpactModel after) {
+            long left = after.connectedVoters();
+            int voters = after.voters().size();
+            String obstacle =
+                    after.links().cut().isEmpty() ? " able to reach each other" : " connected despite the cut links";
+            String remaining = "With this fault, " + left + " of " + voters + " voters remain" + (left == 1 ? "s" : "")
+                    + (left < after.remainingVoters().size() ? obstacle : "");
+
+            if (after.controller() == ImpactModel.ZOOKEEPER) {
+                return Effect.note("zookeeper", "The cluster reports no KRaft quorum.");
+            } else if (voters == 0) {
+                return Effect.harm("no-voters", "The active controller and the voters are unknown.");
+            } else if (after.controller() == ImpactModel.NONE) {
+                return Effect.harm("no-controller", "No active controller was found. " + remaining + ".", left, voters);
+            } else if (!after.hasQuorum()) {
+                return Effect.harm("lost", remaining + ", so the quorum is lost.", left, voters);
+            } else if (!after.withSlowLinksCut().hasQuorum()) {
+                return Effect.harm("slow", remaining + ", but slow links may cost the quorum.", left, voters);
+            }
+            return Effect.note("holds", remaining + ", so the quorum holds.", left, voters);
+        }
+
+        /** Returns the impact on the partitions, followed by anything that could make it worse. */
+        static List<Effect> aboutPartitions(StopForecast forecast, int total) {
+            List<Effect> effects = new ArrayList<>();
+            List<Impact> already = forecast.impacts.stream()
+                    .filter(each -> each.kind() == Impact.Kind.ALREADY)
+                    .toList();
+            if (!already.isEmpty()) {
+                String sentence = "Writes with acks=all already fail in " + Phrases.countOf(already.size(), "partition")
+                        + " of " + topicsOf(already) + ", which would lose another replica.";
+                effects.add(Effect.note("already-stopped", sentence, already.size(), topicsOf(already)));
+            }
+            effects.add(countCaused(forecast, total, already.isEmpty() ? "" : " more"));
+
+            if (forecast.ifSlowLinksFail.blocksWrites()) {
+                effects.add(
+                        risk(forecast.ifSlowLinksFail, "slow-links", "Slow links may stop writes to more partitions."));
+            }
+            if (forecast.ifDoubtfulFail.blocksWrites()) {
+                String brokers = Phrases.firstOf(forecast.doubtful, MAX_NAMES);
+                String outcome = forecast.ifDoubtfulFail == PartitionState.NO_LEADER ? "go offline" : "reject writes";
+                String sentence = "More partitions may " + outcome + ", because the state of "
+                        + (forecast.doubtful.size() == 1 ? "broker " : "brokers ") + brokers + " is unknown.";
+                effects.add(risk(forecast.ifDoubtfulFail, "doubtful", sentence, brokers));
+            }
+            if (!forecast.unclean.isEmpty()) {
+                String names = Phrases.firstOf(forecast.unclean, MAX_NAMES);
+                effects.add(Effect.harm(
+                        "unclean",
+                        "Acknowledged records may be lost in " + names
+                                + ", because an unclean election can promote a replica that is behind.",
+                        names));
+            }
+            if (!forecast.withHiddenLeader.isEmpty()) {
+                String names = Phrases.firstOf(forecast.withHiddenLeader, MAX_NAMES);
+                effects.add(Effect.harm(
+                        "unreachable-leader", "This client can't reach the next leader of " + names + ".", names));
+            }
             return effects;
         }
 
-        Optional<Effect> unreachableLeaders(ImpactModel after, List<Integer> failing, List<Integer> outOfReach) {
-            List<TopicPartition> atRisk = partitions.stream()
-                    .filter(each -> !Collections.disjoint(each.isr(), failing))
-                    .filter(each -> nextLeaderOf(each, after, outOfReach)
-                            .filter(next ->
-                                    next != each.leader() && (outOfReach.contains(next) || unlisted.contains(next)))
-                            .isPresent())
-                    .map(PartitionReplicas::partition)
+        /** Only a partition that may go offline makes a fault harmful. */
+        private static Effect risk(PartitionState worst, String key, String sentence, Object... arguments) {
+            return worst == PartitionState.NO_LEADER
+                    ? Effect.harm(key, sentence, arguments)
+                    : Effect.note(key, sentence, arguments);
+        }
+
+        private static Effect countCaused(StopForecast forecast, int total, String more) {
+            List<Impact> caused = forecast.impacts.stream()
+                    .filter(each -> each.kind() == Impact.Kind.CAUSED)
                     .toList();
-            String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
-            String sentence = "This client can't reach the next leader of " + names + ".";
-            return Optional.of(new Effect(Effect.Risk.HARM, sentence, "unreachable-leader", List.of(names)))
-                    .filter(unused -> !atRisk.isEmpty());
-        }
-
-        /**
-         * Kafka keeps a leader, or replaces it with the first in-sync replica, whether or not clients can reach that
-         * broker.
-         * The metadata omits a leader that has no address for this client.
-         */
-        private Optional<Integer> nextLeaderOf(PartitionReplicas each, ImpactModel after, List<Integer> outOfReach) {
-            Stream<Integer> current = each.leader() < 0 ? unlisted.stream() : Stream.of(each.leader());
-            return Stream.concat(current, each.replicas().stream())
-                    .filter(id -> each.isr().contains(id)
-                            && (outOfReach.contains(id) || !after.downBrokers().contains(id)))
-                    .findFirst();
-        }
-
-        private Optional<Effect> uncleanElections(ImpactModel before, ImpactModel after) {
-            List<TopicPartition> atRisk = partitions.stream()
-                    .filter(each -> unclean.contains(each.topic()) && each.leavesOnlyStaleReplicas(before, after))
-                    .map(PartitionReplicas::partition)
-                    .toList();
-            String names = Phrases.firstOf(atRisk, MAX_LISTED_TOPICS);
-            String sentence = "Acknowledged records may be lost in " + names
-                    + ", because an unclean election can promote a replica that is behind.";
-            return atRisk.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new Effect(Effect.Risk.HARM, sentence, "unclean", List.of(names)));
-        }
-
-        private Effect effect(ImpactModel before, ImpactModel after) {
-            List<Effect.StoppedPartition> stopped = new ArrayList<>();
-            for (PartitionReplicas partition : partitions) {
-                if (partition.minIsr() == PartitionReplicas.UNKNOWN_MIN_ISR) {
-                    return Effect.unknown("the broker doesn't report min.insync.replicas");
-                } else if (partition.isOnlineIn(before) && !partition.isOnlineIn(after)) {
-                    stopped.add(new Effect.StoppedPartition(partition.partition(), PartitionState.NO_LEADER));
-                } else if (partition.isWritableIn(before) && !partition.isWritableIn(after)) {
-                    stopped.add(new Effect.StoppedPartition(partition.partition(), PartitionState.UNDER_MIN_ISR));
-                }
-            }
-            stopped.sort(Comparator.comparing(Effect.StoppedPartition::state));
-
-            int total = partitions.size();
-            int offline = (int) stopped.stream()
+            int offline = (int) caused.stream()
                     .filter(each -> each.state() == PartitionState.NO_LEADER)
                     .count();
-            int under = stopped.size() - offline;
-            List<String> stopping = stopped.stream()
-                    .map(each -> each.partition().topic())
-                    .distinct()
-                    .sorted()
-                    .toList();
-            boolean isFrozen = after.controller() == ImpactModel.NONE;
+            int under = caused.size() - offline;
+
+            boolean isFrozen = forecast.after.controller() == ImpactModel.NONE;
             String sentence = "Of " + total + (total == 1 ? " partition, " : " partitions, ")
-                    + under + (under == 1 ? " falls" : " fall") + " under min ISR and "
-                    + offline + (offline == 1 ? " goes" : " go") + " offline"
+                    + under + more + (under == 1 ? " falls" : " fall") + " under min ISR and "
+                    + offline + more + (offline == 1 ? " goes" : " go") + " offline"
                     + (isFrozen ? ", according to the last known metadata." : ".");
-            if (!stopping.isEmpty()) {
-                String names = stopping.stream().limit(MAX_LISTED_TOPICS).collect(joining(", "))
-                        + (stopping.size() > MAX_LISTED_TOPICS ? " and others" : "");
-                String count = stopping.size() + (stopping.size() == 1 ? " topic" : " topics");
-                sentence += " Writes with acks=all stop in " + count + ": " + names + ".";
+            if (!caused.isEmpty()) {
+                int topics = (int) caused.stream()
+                        .map(each -> each.partition().topic())
+                        .distinct()
+                        .count();
+                sentence += " Writes with acks=all stop in " + Phrases.countOf(topics, "topic") + ": "
+                        + topicsOf(caused) + ".";
             }
 
             Effect.Risk lesserRisk = under > 0 ? Effect.Risk.UNDER_MIN_ISR : Effect.Risk.NONE;
             Effect.Risk worst = offline > 0 ? Effect.Risk.OFFLINE : lesserRisk;
-            return new Effect(
-                    worst, sentence, isFrozen ? "frozen" : "partitions", List.of(total, under, offline), stopped);
+            return new Effect(worst, sentence, isFrozen ? "frozen" : "partitions", List.of(total, under, offline));
+        }
+
+        private static String topicsOf(List<Impact> impacts) {
+            List<String> topics = impacts.stream()
+                    .map(each -> each.partition().topic())
+                    .distinct()
+                    .sorted()
+                    .toList();
+            return topics.stream().limit(MAX_NAMES).collect(joining(", "))
+                    + (topics.size() > MAX_NAMES ? " and others" : "");
         }
     }
 
     /** A predicted effect. The key and the arguments allow a caller to translate the sentence. */
-    public record Effect(Risk risk, String sentence, String key, List<?> arguments, List<StoppedPartition> stopped) {
+    public record Effect(Risk risk, String sentence, String key, List<?> arguments) {
+        /** The key of the sentence that says what only health would check. */
+        public static final String ASSUMPTION = "assumption";
+
         static final String QUORUM_DENIED =
                 "The quorum is unknown, because the principal needs DESCRIBE on the cluster.";
 
-        public Effect(Risk risk, String sentence, String key, List<?> arguments) {
-            this(risk, sentence, key, arguments, List.of());
+        static Effect note(String key, String sentence, Object... arguments) {
+            return new Effect(Risk.NONE, sentence, key, List.of(arguments));
+        }
+
+        static Effect harm(String key, String sentence, Object... arguments) {
+            return new Effect(Risk.HARM, sentence, key, List.of(arguments));
         }
 
         static Effect unknown(String reason) {
-            String sentence = "The impact on partitions is unknown (" + reason + ").";
-            return new Effect(Risk.HARM, sentence, "unknown", List.of(reason));
+            return harm("unknown", "The impact on partitions is unknown (" + reason + ").", reason);
         }
 
         boolean isHarmful() {
@@ -2756,9 +2917,6 @@ public class KillNode implements Callable<Integer> {
         boolean stopsWrites() {
             return risk == Risk.OFFLINE || risk == Risk.UNDER_MIN_ISR;
         }
-
-        /** A partition that the fault would put into a state that blocks writes. */
-        public record StoppedPartition(TopicPartition partition, PartitionState state) {}
 
         public enum Risk {
             NONE,
@@ -2843,17 +3001,17 @@ public class KillNode implements Callable<Integer> {
             List<PartitionFields> partitionFaults) {
         public record EffectFields(String kind, boolean harmful, String text) {}
 
-        public record PartitionFields(String topic, int partition, String state) {}
+        public record PartitionFields(String topic, int partition, String state, boolean already) {}
 
         public static ForecastEvent of(String action, Plan plan) {
             var effects = plan.effects().stream()
                     .map(each -> new EffectFields(each.key(), each.isHarmful(), each.sentence()));
-            var partitions = plan.effects().stream()
-                    .flatMap(effect -> effect.stopped().stream())
+            var partitions = plan.impacts().stream()
                     .map(each -> new PartitionFields(
                             each.partition().topic(),
-                            each.partition().partition(),
-                            each.state().toString()));
+                            each.partition().partition().partition(),
+                            each.state().toString(),
+                            each.kind() == Impact.Kind.ALREADY));
             return new ForecastEvent(
                     action, Target.ids(plan.nodes()), plan.isRefused(), effects.toList(), partitions.toList());
         }
@@ -2872,6 +3030,8 @@ public class KillNode implements Callable<Integer> {
 
         /** How long the fault lasts, or null if it stays until the user restores the nodes. */
         private final Duration lasting;
+
+        private final Set<Integer> confirmedIds = new HashSet<>();
 
         FaultReport(Output output, NodeRuntime runtime, Duration lasting) {
             this.output = output;
@@ -2922,6 +3082,7 @@ public class KillNode implements Callable<Integer> {
                 default -> mode.lastingState.toString();
             };
             if (done.isConfirmed()) {
+                confirmedIds.add(node.id());
                 printResult(
                         node,
                         isExternal && isTerminal ? "ran the kill command for" : result,
@@ -2948,13 +3109,27 @@ public class KillNode implements Callable<Integer> {
                     "restored", new RestoredEvent(done.node().id(), done.node().name(), runtime.name(), at));
         }
 
+        /** After the fault, it is too late for the advice to check the restart first. */
         void printImpact(Injector.Injection injection) {
             if (isTerminal && !isExternal) {
-                injection.plan().effects().forEach(effect -> output.printSentence(effect.sentence()));
+                injection.plan().effects().stream()
+                        .filter(effect -> !effect.key().equals(Effect.ASSUMPTION))
+                        .forEach(effect -> output.printSentence(effect.sentence()));
             }
         }
 
-        void printResult(Target node, String participle, String subject) {
+        /** Reports the end of a fault with a duration. A node that the fault never affected wasn't restored. */
+        void sayRestored(Target node) {
+            String attempt = isExternal ? "Ran the start command for %s." : "Made sure that %s is running.";
+            output.say(confirmedIds.contains(node.id()) ? "Restored %s." : attempt, node.label());
+        }
+
+        /** Nothing shows whether a node of an external cluster was down before its start command ran. */
+        void printRestored(Target node) {
+            printResult(node, isExternal && isTerminal ? "ran the start command for" : "restored", node.label());
+        }
+
+        private void printResult(Target node, String participle, String subject) {
             String verb = Character.toUpperCase(participle.charAt(0)) + participle.substring(1);
             output.printSentence(isTerminal ? verb + " " + subject + "." : node.name() + " " + participle);
         }
@@ -3031,6 +3206,7 @@ public class KillNode implements Callable<Integer> {
         private Scope scope;
         private Route quorumRoute;
         private long quorumAskedMs;
+        private long routedEpoch = -1;
         private long votersAskedMs = -DETOUR_MS;
 
         private enum Purpose {
@@ -3125,8 +3301,26 @@ public class KillNode implements Callable<Integer> {
             return poll(judge(), waitMs);
         }
 
+        /**
+         * Adds a description of the quorum that the caller has requested itself, at a time on the {@link AwakeClock}.
+         */
+        public void add(QuorumSample sample, long askedNanos) {
+            seen.onQuorumDescribed(sample, TimeUnit.NANOSECONDS.toMillis(askedNanos - startNanos), nowMs());
+        }
+
         private ClusterState poll(ClusterState state, long waitMs) throws InterruptedException {
-            boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+            ask(state, state.unansweredMs() > LATE_MS || state.status().isLeaderless());
+            try {
+                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
+                        .get(waitMs, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+                // The judge sees which requests have no response.
+            }
+            round.clear();
+            return judge();
+        }
+
+        private void ask(ClusterState state, boolean isLate) {
             if (isLate && scope == Scope.QUORUM) {
                 scope = Scope.ALL_NODES;
             }
@@ -3147,15 +3341,6 @@ public class KillNode implements Callable<Integer> {
                         .forEach(node ->
                                 start(Route.toBroker(Purpose.BOOTSTRAP, node), this::bootstrapAgain, port -> () -> {}));
             }
-
-            try {
-                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
-                        .get(waitMs, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-                // The judge sees which requests have no response.
-            }
-            round.clear();
-            return judge();
         }
 
         public String clusterId() {
@@ -3247,10 +3432,20 @@ public class KillNode implements Callable<Integer> {
                     .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                     .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                     .toList();
+            state.activeQuorum()
+                    .filter(any -> seen.followsNewCluster)
+                    .ifPresent(quorum -> spareBrokers(quorum, brokers));
+
+            // While a leader is silent, every broker would forward the request to it, until another has been elected.
+            boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
+                    && state.sample()
+                            .filter(quorum -> quorum.leader() == quorumRoute.id)
+                            .isPresent();
             boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
             boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
-                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+            boolean hasFailed = !isSilentLeader
+                    && (state.portOf(quorumRoute.id).hasFailed()
+                            || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
             if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
                 quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
                 quorumAskedMs = nowMs();
@@ -3266,6 +3461,24 @@ public class KillNode implements Callable<Integer> {
                 state.voters().stream()
                         .filter(voter -> !voter.isEmpty())
                         .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+            }
+        }
+
+        /**
+         * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
+         * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
+         */
+        private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
+            if (quorum.epoch() != routedEpoch
+                    && !quorumRoute.isController
+                    && !brokers.isEmpty()
+                    && lineOf(quorumRoute).isFree()) {
+                routedEpoch = quorum.epoch();
+                Route preferred = brokers.stream()
+                        .filter(route -> route.id == quorum.leader())
+                        .findAny()
+                        .orElse(brokers.getFirst());
+                quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
             }
         }
 
@@ -3853,8 +4066,7 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
-     * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes. The
-     * forecasts of health and kill-node both use this model.
+     * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes.
      *
      * @param controller the active controller's ID, {@link #NONE} or {@link #ZOOKEEPER}
      * @param caughtUpVoters the voters that have the latest metadata. A voter that lags can't help to commit anything.
@@ -3930,11 +4142,18 @@ public class KillNode implements Callable<Integer> {
                     voters, caughtUpVoters, controller, union(downVoters, nodes), union(downBrokers, nodes), links);
         }
 
+        public ImpactModel withDownBrokers(Collection<Integer> brokers) {
+            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, brokers, links);
+        }
+
+        public ImpactModel withLinks(LinkFaults faults) {
+            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, faults);
+        }
+
         /** Returns the worst case, in which every request on a slow link times out. */
         public ImpactModel withSlowLinksCut() {
-            LinkFaults worstCase =
-                    new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch);
-            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
+            return withLinks(
+                    new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch));
         }
 
         public boolean hasQuorum() {
@@ -4136,23 +4355,8 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /**
-         * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
-         * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
-         */
-        public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
-                throws ExecutionException, InterruptedException {
-            if (inherited.isEmpty() || brokerIds.isEmpty()) {
-                return this;
-            }
-
-            var brokers =
-                    brokerIds.stream().map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)));
-            int highest = admin.describeConfigs(brokers.toList()).all().get().values().stream()
-                    .flatMapToInt(settings -> valueIn(settings.get(NAME)).stream())
-                    .max()
-                    .orElse(0);
-
+        /** Raises the topics that have no value of their own to a broker's default. */
+        public MinIsrs withDefault(int highest) {
             Map<String, Integer> raised = new HashMap<>(byTopic);
             inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
             return new MinIsrs(raised, inherited, unreported, failures, policies);
@@ -4162,6 +4366,10 @@ public class KillNode implements Callable<Integer> {
             Set<String> topics = new TreeSet<>(policies.keySet());
             topics.removeIf(topic -> !condition.test(policies.get(topic)));
             return topics;
+        }
+
+        public boolean hasFailure(Class<? extends Exception> type) {
+            return failures.values().stream().anyMatch(failure -> type.isInstance(failure.getCause()));
         }
 
         /** Returns true if the result for this partition depends on the brokers' {@link MinIsrCap}. */
@@ -4564,14 +4772,26 @@ public class KillNode implements Callable<Integer> {
                     && after.downBrokers().containsAll(current);
         }
 
-        /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
-        public boolean isOnlineIn(ImpactModel cluster) {
-            return cluster.inSyncReplicas(leader, isr, replicas) > 0;
+        /**
+         * Returns the state once the cluster has reacted to its faults. Any state that allows writes counts as healthy.
+         */
+        public PartitionState stateIn(ImpactModel cluster) {
+            int inSync = cluster.inSyncReplicas(leader, isr, replicas);
+            if (inSync == 0) {
+                return PartitionState.NO_LEADER;
+            }
+            return inSync < minIsr ? PartitionState.UNDER_MIN_ISR : PartitionState.HEALTHY;
         }
 
         /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
         public boolean isWritableIn(ImpactModel cluster) {
-            return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
+            return !stateIn(cluster).blocksWrites();
+        }
+
+        /** Returns the partition as it will be if these brokers leave its ISR. */
+        public PartitionReplicas withoutInSync(Set<Integer> brokers) {
+            return new PartitionReplicas(
+                    partition, leader, liveIsr(brokers), replicas, eligibleLeaders, minIsr, adding, removing);
         }
     }
 
@@ -4585,6 +4805,19 @@ public class KillNode implements Callable<Integer> {
         AT_MIN_ISR,
         UNDER_REPLICATED,
         HEALTHY;
+
+        /** Returns true if writes with acks=all fail. In the other unhealthy states, they are only at risk. */
+        public boolean blocksWrites() {
+            return this == NO_LEADER || this == UNDER_MIN_ISR;
+        }
+
+        public boolean isWorseThan(PartitionState other) {
+            return compareTo(other) < 0;
+        }
+
+        public PartitionState orWorse(PartitionState other) {
+            return isWorseThan(other) ? this : other;
+        }
 
         /** Returns the name used in the table, such as "no leader". */
         public String label() {
@@ -4688,6 +4921,15 @@ public class KillNode implements Callable<Integer> {
 
         public List<Integer> voterIds() {
             return voters.stream().map(Replica::id).sorted().toList();
+        }
+
+        /** The leader keeps listing an observer for minutes after its last fetch. */
+        public Set<Integer> observerIds() {
+            return idsOf(observers.stream());
+        }
+
+        public boolean isFetching(int node) {
+            return isRecent(replica(node).lastFetchMs);
         }
 
         /** Returns the leader and the voters that have recently fetched from it. */
@@ -4884,7 +5126,7 @@ public class KillNode implements Callable<Integer> {
         public record Need(String listener, String protocol, String mechanism) {}
 
         /** A broker may withhold the value of a setting, so one that has been set is then kept with an empty value. */
-        public static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
+        static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
             Map<String, String> values = new HashMap<>();
             Set<String> clusterWide = new HashSet<>();
             for (var result : results) {
@@ -6038,6 +6280,24 @@ public class KillNode implements Callable<Integer> {
 
         private static String lines(String text) {
             return (text + "\n").replace("\n", System.lineSeparator());
+        }
+    }
+
+    /** A partition that would reject writes with acks=all during a stop, and the state in which it would be. */
+    public record Impact(PartitionReplicas partition, PartitionState state, Kind kind) {
+        public enum Kind {
+            /** The stop makes the partition worse. */
+            CAUSED,
+
+            /** The partition is in this state already, and the stop removes one of its replicas. */
+            ALREADY,
+
+            /** The partition keeps enough in-sync replicas according to the metadata, but one of them doesn't work. */
+            LIKELY
+        }
+
+        public boolean isCaused(PartitionState expected) {
+            return kind == Kind.CAUSED && state == expected;
         }
     }
 
@@ -7205,6 +7465,19 @@ public class KillNode implements Callable<Integer> {
             return settings.getOrDefault(node, BrokerSettings.UNKNOWN);
         }
 
+        /**
+         * Any running broker may become a leader. Unless a topic has its own min ISR, each leader applies its own
+         * default,
+         * which even overrides a cluster-wide dynamic value. The result is 0 if no default is known.
+         */
+        public int highestMinIsr() {
+            return settings.values().stream()
+                    .map(own -> own.values().getOrDefault("min.insync.replicas", ""))
+                    .filter(value -> value.matches("\\d{1,9}"))
+                    .mapToInt(Integer::parseInt)
+                    .reduce(0, Math::max);
+        }
+
         private boolean isStatic(BrokerSettings own) {
             return !isDynamic && !own.staticVoters().isEmpty();
         }
@@ -7253,11 +7526,16 @@ public class KillNode implements Callable<Integer> {
             return own.hasListener(need.listener()) ? whyNotOffered(need, peer) : Optional.empty();
         }
 
-        /** In a static quorum, the names of the listeners needn't match. */
+        /**
+         * A broker of a static quorum needs only the voters' addresses. The voters themselves exchange their listeners
+         * by
+         * name, and since Kafka 4.1, one exits during an election if its name is missing.
+         */
         private Optional<String> whyNotAsController(int node, int peer) {
             BrokerSettings own = settingsOf(node);
             BrokerSettings.Need need = own.needForControllers();
-            boolean isComparable = !isStatic(own) || settingsOf(peer).hasListener(need.listener());
+            boolean isComparable =
+                    !isStatic(own) || voters.contains(node) || settingsOf(peer).hasListener(need.listener());
             return isComparable && !need.listener().isEmpty() ? whyNotOffered(need, peer) : Optional.empty();
         }
 
@@ -7326,6 +7604,11 @@ public class KillNode implements Callable<Integer> {
         public static String firstOf(Collection<?> items, int limit) {
             String shown = items.stream().limit(limit).map(String::valueOf).collect(joining(", "));
             return items.size() > limit ? shown + " and " + (items.size() - limit) + " more" : shown;
+        }
+
+        /** Returns a phrase such as "1 record" or "2 records". */
+        public static String countOf(long count, String noun) {
+            return count + " " + noun + (count == 1 ? "" : "s");
         }
     }
 
@@ -8542,6 +8825,45 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** The result of asking a broker for its settings, at the address that this client was given. */
+    public record SettingsResponse(Outcome outcome, BrokerSettings settings) {
+        public enum Outcome {
+            READ,
+            DENIED,
+            FAILED,
+            NO_RESPONSE,
+
+            /** No request returns a broker's ID, but a broker refuses to describe the settings of any other. */
+            OTHER_BROKER
+        }
+
+        public static SettingsResponse ask(NodeClient client, int timeoutMs) throws InterruptedException {
+            List<DescribeConfigsResult> results;
+            try {
+                // The names of a listener's settings aren't known beforehand, so this asks for all of them.
+                results = client.describeSettings(null, timeoutMs);
+            } catch (NodeClient.Failure e) {
+                return unread(Outcome.NO_RESPONSE);
+            } catch (UnsupportedVersionException e) {
+                return unread(Outcome.FAILED);
+            }
+
+            for (DescribeConfigsResult result : results) {
+                if (String.valueOf(result.errorMessage()).contains("Unexpected broker id")) {
+                    return unread(Outcome.OTHER_BROKER);
+                } else if (result.errorCode() != 0) {
+                    boolean isDenied = Errors.forCode(result.errorCode()).exception() instanceof AuthorizationException;
+                    return unread(isDenied ? Outcome.DENIED : Outcome.FAILED);
+                }
+            }
+            return new SettingsResponse(Outcome.READ, BrokerSettings.of(results));
+        }
+
+        public static SettingsResponse unread(Outcome outcome) {
+            return new SettingsResponse(outcome, BrokerSettings.UNKNOWN);
+        }
+    }
+
     /** Splits a shell command into the arguments that its programs receive. */
     public static final class ShellWords {
         private static final String SINGLE_QUOTED = "\\$?'([^']*+)'";
@@ -8632,6 +8954,230 @@ public class KillNode implements Callable<Integer> {
                 return test.start().onExit().join().exitValue() == 0;
             } catch (IOException e) {
                 return false;
+            }
+        }
+    }
+
+    /**
+     * The snapshot from which {@link StopForecast} predicts a stop.
+     *
+     * @param cluster the voters, the brokers that are down, and the known faults of the links
+     * @param mismatches the connections that the nodes' settings are suspected to prevent
+     * @param uncleanTopics the topics that allow unclean elections
+     * @param doubtful the brokers that are neither provably serving nor provably down
+     * @param withoutListener the running brokers that have no address for this client
+     */
+    public record StopEvidence(
+            ImpactModel cluster,
+            List<Mismatch> mismatches,
+            List<PartitionReplicas> partitions,
+            Set<String> uncleanTopics,
+            Set<Integer> doubtful,
+            Set<Integer> withoutListener,
+            Survey survey) {
+        /**
+         * What the brokers showed when they were asked about their replicas. That takes seconds, so only health asks.
+         *
+         * @param withWrongAddress the brokers from which the others couldn't fetch
+         * @param lagging the in-sync replicas of each partition that don't keep up with its leader
+         * @param unserved the partitions for which the leader didn't respond
+         */
+        public record Survey(
+                Set<Integer> withWrongAddress,
+                Map<TopicPartition, Set<Integer>> lagging,
+                Set<TopicPartition> unserved) {
+            public static final Survey NONE = new Survey(Set.of(), Map.of(), Set.of());
+
+            Set<Integer> laggingIn(PartitionReplicas partition) {
+                return lagging.getOrDefault(partition.partition(), Set.of());
+            }
+        }
+    }
+
+    /** Predicts the impact of stopping some nodes. Both health and kill-node decide from it what they refuse. */
+    public static final class StopForecast {
+        /** The cluster during the stop. */
+        public final ImpactModel after;
+
+        /** The partitions that would reject writes with acks=all, with the most severe first. */
+        public final List<Impact> impacts = new ArrayList<>();
+
+        /** The partitions in which an unclean election could destroy acknowledged records. */
+        public final List<TopicPartition> unclean = new ArrayList<>();
+
+        /** The partitions whose leader would have no address for this client. */
+        public final List<TopicPartition> withHiddenLeader = new ArrayList<>();
+
+        /** The brokers that are the reason for a likely impact, because they lag, or can't be reached as leaders. */
+        public final Set<Integer> slowFollowers = new TreeSet<>();
+
+        public final Set<Integer> unreachableLeaders = new TreeSet<>();
+
+        /** The brokers in an unknown state on which further partitions depend. */
+        public final Set<Integer> doubtful = new TreeSet<>();
+
+        /** The worst that the stop would do to a further partition if those brokers don't work. */
+        public PartitionState ifDoubtfulFail = PartitionState.HEALTHY;
+
+        /** The worst that would happen to a further partition if every request on a slow link times out. */
+        public PartitionState ifSlowLinksFail = PartitionState.HEALTHY;
+
+        /**
+         * Whether one of the nodes' partitions is predicted to keep a leader, for which its other replicas must work.
+         */
+        public boolean reliesOnReplicas;
+
+        private final StopEvidence evidence;
+        private final Collection<Integer> nodes;
+
+        public StopForecast(StopEvidence evidence, Collection<Integer> nodes) {
+            this.evidence = evidence;
+            this.nodes = nodes;
+            Change expected = new Change(evidence.cluster());
+            after = expected.suspectedAfter;
+
+            // In the worst case, the doubtful brokers are down, except for those that are about to be stopped.
+            Set<Integer> down = new TreeSet<>(evidence.cluster().downBrokers());
+            down.addAll(evidence.doubtful());
+            down.removeIf(id -> nodes.contains(id) && evidence.doubtful().contains(id));
+            Change worstCase = new Change(evidence.cluster().withDownBrokers(down));
+            ImpactModel withSlowLinksCut = after.withSlowLinksCut();
+
+            for (PartitionReplicas partition : evidence.partitions()) {
+                Optional<Impact> impact = expected.impactOn(partition);
+                PartitionState state = impact.map(Impact::state).orElse(PartitionState.HEALTHY);
+                if (expected.losesReplicaOf(partition) && state != PartitionState.NO_LEADER) {
+                    reliesOnReplicas = true;
+                    Optional<Impact> likely = checkRemainingReplicas(partition);
+                    impact = impact.or(() -> likely);
+                }
+                impact.ifPresent(impacts::add);
+
+                if (!evidence.doubtful().isEmpty()) {
+                    checkWorstCase(partition, state, worstCase);
+                }
+                if (!after.links().slow().isEmpty()
+                        && partition.stateIn(withSlowLinksCut).isWorseThan(partition.stateIn(after))) {
+                    ifSlowLinksFail = ifSlowLinksFail.orWorse(partition.stateIn(withSlowLinksCut));
+                }
+                if (evidence.uncleanTopics().contains(partition.topic())
+                        && partition.leavesOnlyStaleReplicas(evidence.cluster(), after)) {
+                    unclean.add(partition.partition());
+                }
+            }
+            impacts.sort(Comparator.comparing(Impact::state));
+        }
+
+        private Optional<Impact> checkRemainingReplicas(PartitionReplicas partition) {
+            StopEvidence.Survey survey = evidence.survey();
+            PartitionState state = PartitionState.HEALTHY;
+            Set<Integer> lagging = survey.laggingIn(partition);
+            if (!lagging.isEmpty()
+                    && partition.isWritableIn(after)
+                    && !partition.withoutInSync(lagging).isWritableIn(after)) {
+                lagging.stream().filter(id -> !nodes.contains(id)).forEach(slowFollowers::add);
+                state = PartitionState.UNDER_MIN_ISR;
+            }
+
+            for (int leader : possibleLeaders(partition)) {
+                boolean isNew = leader != partition.leader();
+                if (evidence.withoutListener().contains(leader)) {
+                    unreachableLeaders.add(leader);
+                    withHiddenLeader.add(partition.partition());
+                    state = PartitionState.NO_LEADER;
+                } else if (survey.withWrongAddress().contains(leader)) {
+                    unreachableLeaders.add(leader);
+                    state = state.orWorse(PartitionState.UNDER_MIN_ISR);
+                } else if (evidence.doubtful().contains(leader)
+                        || (!isNew && survey.unserved().contains(partition.partition()))) {
+                    doubtful.add(leader);
+                    ifDoubtfulFail =
+                            ifDoubtfulFail.orWorse(isNew ? PartitionState.NO_LEADER : PartitionState.UNDER_MIN_ISR);
+                }
+            }
+            return Optional.of(new Impact(partition, state, Impact.Kind.LIKELY))
+                    .filter(likely -> likely.state().blocksWrites());
+        }
+
+        /**
+         * Kafka keeps a leader, or replaces it with the first in-sync replica of the assignment, whether or not clients
+         * can
+         * reach that broker. A lagging or silent replica may have left the ISR by then, so the one after it counts too.
+         */
+        private List<Integer> possibleLeaders(PartitionReplicas partition) {
+            // The metadata omits a leader that lacks this client's listener.
+            Stream<Integer> current =
+                    partition.leader() >= 0 ? Stream.of(partition.leader()) : evidence.withoutListener().stream();
+            Collection<Integer> down = evidence.cluster().downBrokers();
+            List<Integer> candidates = Stream.concat(current, partition.replicas().stream())
+                    .filter(id -> !nodes.contains(id) && partition.isr().contains(id))
+                    .filter(id -> !down.contains(id) || evidence.doubtful().contains(id))
+                    .distinct()
+                    .toList();
+
+            Set<Integer> lagging = evidence.survey().laggingIn(partition);
+            long unreliable = candidates.stream()
+                    .takeWhile(id -> down.contains(id) || lagging.contains(id))
+                    .count();
+            return candidates.stream().limit(unreliable + 1).toList();
+        }
+
+        private void checkWorstCase(PartitionReplicas partition, PartitionState expected, Change worstCase) {
+            Set<Integer> lagging = Collections.disjoint(partition.replicas(), nodes)
+                    ? Set.of()
+                    : evidence.survey().laggingIn(partition);
+            worstCase
+                    .impactOn(partition.withoutInSync(lagging))
+                    .filter(impact -> impact.state().isWorseThan(expected))
+                    .ifPresent(impact -> {
+                        evidence.doubtful().stream()
+                                .filter(partition.replicas()::contains)
+                                .forEach(doubtful::add);
+                        boolean goesOffline = impact.isCaused(PartitionState.NO_LEADER);
+                        ifDoubtfulFail = ifDoubtfulFail.orWorse(
+                                goesOffline ? PartitionState.NO_LEADER : PartitionState.UNDER_MIN_ISR);
+                    });
+        }
+
+        /** A cluster before and during the stop. A mismatch is only a suspicion, so each has a variant with those. */
+        private final class Change {
+            private final ImpactModel before;
+            private final ImpactModel after;
+            private final ImpactModel suspectedBefore;
+            private final ImpactModel suspectedAfter;
+
+            Change(ImpactModel before) {
+                this.before = before;
+                after = before.without(nodes);
+                suspectedBefore = before.withLinks(Mismatch.addTo(before.links(), evidence.mismatches()));
+                suspectedAfter = suspectedBefore.without(nodes);
+            }
+
+            boolean losesReplicaOf(PartitionReplicas partition) {
+                return nodes.stream()
+                        .anyMatch(id -> partition.replicas().contains(id)
+                                && !before.downBrokers().contains(id));
+            }
+
+            /**
+             * A mismatch can only add harm, and never counts as a reason why a partition of the nodes is broken
+             * already.
+             * The other partitions are affected if their brokers can't reach the next active controller, or there is
+             * none.
+             */
+            Optional<Impact> impactOn(PartitionReplicas partition) {
+                PartitionState plain = partition.stateIn(after);
+                PartitionState state =
+                        evidence.mismatches().isEmpty() ? plain : plain.orWorse(partition.stateIn(suspectedAfter));
+                if (!state.blocksWrites()) {
+                    return Optional.empty();
+                }
+
+                boolean isOwn = losesReplicaOf(partition);
+                boolean isWorse = plain.isWorseThan(partition.stateIn(before))
+                        || state.isWorseThan(partition.stateIn(isOwn ? before : suspectedBefore));
+                return Optional.of(new Impact(partition, state, isWorse ? Impact.Kind.CAUSED : Impact.Kind.ALREADY))
+                        .filter(impact -> isWorse || isOwn);
             }
         }
     }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 97454ff7
+// The formatter notices an edit by this checksum: ad62fd64
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -82,9 +82,12 @@ import picocli.CommandLine.TypeConversionException;
         footer = {
             "Terms in the output:",
             "  brokers  The IDs of the brokers that are registered and not fenced.",
-            "  online   The partitions that have a leader. The others are offline.",
-            "  URP      The under-replicated partitions, whose ISR lacks a replica.",
-            "           A replica that a reassignment is adding doesn't count.",
+            "  online   The partitions that have a leader, or are about to get a new",
+            "           one. The others are offline.",
+            "  URP      The under-replicated partitions, in which a replica is out of",
+            "           sync or down. One that a reassignment is adding doesn't count.",
+            "  metadata still lists",
+            "           Kafka's own counts, if they still include a dead broker.",
             "  ports    How each node reacts to a request. 'answers 2,3, refuses 1' means",
             "           that nodes 2 and 3 respond, and nothing listens on node 1's port.",
             "           A 'silent' node doesn't respond, for example because it is paused.",
@@ -102,7 +105,8 @@ public class WatchIsr implements Callable<Integer> {
             names = "--until",
             paramLabel = "CONDITION",
             description = "Exit as soon as the cluster reaches this state. The possible states are:"
-                    + " ${COMPLETION-CANDIDATES}. The exit code is 15 if --timeout expires first.")
+                    + " ${COMPLETION-CANDIDATES}. If a broker has just died, the wait lasts until it is fenced or"
+                    + " the quorum is lost. The exit code is 15 if the state doesn't hold when --timeout expires.")
     Until until;
 
     @Option(
@@ -880,7 +884,9 @@ public class WatchIsr implements Callable<Integer> {
             Set<WatchedTopics> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
             Set<WatchedTopics> seenLate = Collections.newSetFromMap(new IdentityHashMap<>());
             return poll(deadlineNanos, listener, (now, isComplete) -> {
-                boolean holds = condition.test(now);
+                long lateNanos = System.nanoTime() - deadlineNanos;
+                boolean holds =
+                        condition instanceof Until until && lateNanos <= 0 ? until.endsWait(now) : condition.test(now);
                 if (holds && isComplete) {
                     confirmations.add(now.watched());
                 } else {
@@ -892,7 +898,6 @@ public class WatchIsr implements Callable<Integer> {
                     return Next.STOP;
                 }
 
-                long lateNanos = System.nanoTime() - deadlineNanos;
                 if (lateNanos > 0) {
                     seenLate.add(now.watched());
                     boolean isRefuted = !holds && (seenLate.size() > 1 || !now.hasRespondingBroker());
@@ -1130,7 +1135,7 @@ public class WatchIsr implements Callable<Integer> {
             return quorum.controller;
         }
 
-        /** Returns false if the metadata is frozen, and therefore only the last known state. */
+        /** Returns false if the quorum is lost, so that the metadata is frozen. */
         public boolean alive() {
             return quorum.status != QuorumStatus.LOST;
         }
@@ -1139,19 +1144,32 @@ public class WatchIsr implements Callable<Integer> {
             return topics().values().stream().flatMap(List::stream);
         }
 
+        /** A dead broker's replicas count as missing even before Kafka has fenced it, or if it never can. */
         public ReplicaCounts total() {
-            return ReplicaCounts.of(watched.partitions());
+            return ReplicaCounts.of(watched.partitions(), downBrokers(), alive());
+        }
+
+        /** Returns the counts as the brokers last listed them, which change only when the active controller reacts. */
+        public ReplicaCounts listed() {
+            return ReplicaCounts.of(watched.partitions(), Set.of(), true);
         }
 
         public Map<String, ReplicaCounts> countsByTopic() {
+            Set<Integer> down = downBrokers();
             var byTopic = watched.partitions().stream().collect(groupingBy(partition -> partition.topic()));
             Map<String, ReplicaCounts> counts = new TreeMap<>();
             topics().keySet()
-                    .forEach(name -> counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()))));
+                    .forEach(name ->
+                            counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()), down, alive())));
             return counts;
         }
 
-        /** Returns the unhealthy partitions, worst first. Unlike the counts, this doesn't wait for any fencing. */
+        /** Returns true if a broker is down, and the controller may still be about to remove it from the metadata. */
+        boolean isAwaitingFencing() {
+            return alive() && !Collections.disjoint(downBrokers(), brokers);
+        }
+
+        /** Returns the unhealthy partitions, worst first. */
         public List<AffectedPartition> affected() {
             return AffectedPartition.worstFirst(watched.partitions(), downBrokers(), alive());
         }
@@ -1307,6 +1325,7 @@ public class WatchIsr implements Callable<Integer> {
                     && nodes.equals(other.nodes)
                     && controllers.equals(other.controllers)
                     && countsByTopic().equals(other.countsByTopic())
+                    && listed().equals(other.listed())
                     && reassigned().size() == other.reassigned().size()
                     && isUnderstood() == other.isUnderstood()
                     && nodeProblems().equals(other.nodeProblems())
@@ -1371,15 +1390,20 @@ public class WatchIsr implements Callable<Integer> {
 
     /** The partitions and replicas of one topic, or of all. A topic that doesn't exist has no partitions. */
     public record ReplicaCounts(int online, int partitions, int underReplicated, int inSync, int replicas) {
-        public static ReplicaCounts of(List<PartitionReplicas> partitions) {
+        /** Counts by the same rules as {@link PartitionReplicas#state}, from which the sentences come. */
+        static ReplicaCounts of(List<PartitionReplicas> partitions, Set<Integer> downBrokers, boolean canElectLeader) {
             int online = 0;
             int underReplicated = 0;
             int inSync = 0;
             int replicas = 0;
             for (PartitionReplicas partition : partitions) {
-                online += partition.isOnline() ? 1 : 0;
-                underReplicated += partition.inSyncCount() < partition.replicationFactor() ? 1 : 0;
-                inSync += partition.inSyncCount();
+                PartitionState state = partition.state(downBrokers, canElectLeader);
+                online += state == PartitionState.NO_LEADER ? 0 : 1;
+                underReplicated += state == PartitionState.HEALTHY
+                                || partition.missing(downBrokers).isEmpty()
+                        ? 0
+                        : 1;
+                inSync += partition.inSyncCount(downBrokers);
                 replicas += partition.replicationFactor();
             }
             return new ReplicaCounts(online, partitions.size(), underReplicated, inSync, replicas);
@@ -1390,7 +1414,7 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** The conditions of --until. Only no-quorum can hold while the metadata is frozen. */
+    /** The conditions of --until. */
     public enum Until implements Predicate<Snapshot> {
         IN_SYNC,
         UNDER_REPLICATED,
@@ -1401,10 +1425,15 @@ public class WatchIsr implements Callable<Integer> {
         public boolean test(Snapshot now) {
             return switch (this) {
                 case IN_SYNC -> now.isInSync();
-                case UNDER_REPLICATED -> now.alive() && now.total().underReplicated() > 0;
-                case OFFLINE -> now.alive() && now.total().offline() > 0;
+                case UNDER_REPLICATED -> now.total().underReplicated() > 0;
+                case OFFLINE -> now.total().offline() > 0;
                 case NO_QUORUM -> !now.alive();
             };
+        }
+
+        /** A wait lets Kafka fence a dead broker first, so that the user's next step finds new leaders and ISRs. */
+        public boolean endsWait(Snapshot now) {
+            return test(now) && (this == IN_SYNC || !now.isAwaitingFencing());
         }
 
         @Override
@@ -1452,7 +1481,7 @@ public class WatchIsr implements Callable<Integer> {
             }
 
             sink.emit("isr", isrFields(now));
-            reportedCounts = now.total();
+            reportedCounts = now.listed();
             countsSeen = now.watched().askedAt();
             Set<OfflineEvent> newlyOffline = offline(now);
             newlyOffline.removeAll(offline(before));
@@ -1461,7 +1490,7 @@ public class WatchIsr implements Callable<Integer> {
 
         @Override
         public void onSnapshot(Snapshot now) {
-            if (now.total().equals(reportedCounts)) {
+            if (now.listed().equals(reportedCounts)) {
                 countsSeen = now.watched().askedAt();
             }
             if (now.quorum().isLeaderless() && now.hasRespondingBroker()) {
@@ -1483,12 +1512,14 @@ public class WatchIsr implements Callable<Integer> {
             var needs = Map.of(QuorumStatus.DENIED, "DESCRIBE on the cluster", QuorumStatus.UNSUPPORTED, "KRaft");
 
             ReplicaCounts total = now.total();
+            ReplicaCounts listed = now.listed();
             Map<String, Object> event = new LinkedHashMap<>();
             event.put("online", total.online());
             event.put("partitions", total.partitions());
             event.put("underReplicated", total.underReplicated());
             event.put("inSync", total.inSync());
             event.put("replicas", total.replicas());
+            event.put("listed", new ListedCounts(listed.online(), listed.underReplicated(), listed.inSync()));
             event.put("brokers", now.brokers());
             event.put("topics", topics);
             event.put("controller", now.controller());
@@ -1505,10 +1536,9 @@ public class WatchIsr implements Callable<Integer> {
 
         private static Set<OfflineEvent> offline(Snapshot snapshot) {
             Set<OfflineEvent> offline = new LinkedHashSet<>();
-            snapshot.watched().partitions().stream()
-                    .filter(partition -> !partition.isOnline())
-                    .forEach(each -> offline.add(
-                            new OfflineEvent(each.topic(), each.partition().partition())));
+            snapshot.affected().stream()
+                    .filter(partition -> partition.state() == PartitionState.NO_LEADER)
+                    .forEach(each -> offline.add(new OfflineEvent(each.topic(), each.partition())));
             return offline;
         }
 
@@ -1517,6 +1547,8 @@ public class WatchIsr implements Callable<Integer> {
         record ControllerEvent(int controller, long epoch, Long unseenMs) {}
 
         record OfflineEvent(String topic, int partition) {}
+
+        record ListedCounts(int online, int underReplicated, int inSync) {}
 
         record TopicCounts(int inSync, int online, int partitions, int replicas) {}
     }
@@ -1925,10 +1957,9 @@ public class WatchIsr implements Callable<Integer> {
             findings.headlineText().ifPresent(this::addWrapped);
             lines.add(StateText.withoutDates(StateText.describeQuorum(now.quorum())) + " | watched " + seconds + " s");
 
-            // Frozen metadata still names dead leaders, so its count of offline partitions would mislead.
-            String offline = now.alive() ? " | offline " + total.offline() + " of " + total.partitions() : "";
-            lines.add(StateText.lastKnown(now) + "in-sync replicas " + StateText.inSync(total) + " | URP "
-                    + total.underReplicated() + offline);
+            lines.add("in-sync replicas " + StateText.inSync(total) + " | URP " + total.underReplicated()
+                    + " | offline " + total.offline() + " of " + total.partitions());
+            StateText.stillListed(now).ifPresent(lines::add);
             findings.notes().forEach(note -> addWrapped(note.text()));
 
             int free = height - lines.size();
@@ -1937,8 +1968,7 @@ public class WatchIsr implements Callable<Integer> {
             room -= nodes.size();
 
             // In an incident, the partitions matter more than the topics' totals, unless those take little room.
-            boolean showsTopics =
-                    findings.listed.isEmpty() || now.alive() && now.topics().size() < room / 3;
+            boolean showsTopics = findings.listed.isEmpty() || now.topics().size() < room / 3;
             List<String> topics = showsTopics ? topicTable(findings.listed.isEmpty() ? room : room / 2) : List.of();
 
             lines.addAll(partitionTable(findings.listed, width, room - topics.size()));
@@ -2100,6 +2130,7 @@ public class WatchIsr implements Callable<Integer> {
 
             List<String> parts = describeCluster(now);
             parts.add("in-sync replicas " + inSync(now.total()) + " (" + worst + ")");
+            stillListed(now).ifPresent(parts::add);
             return parts;
         }
 
@@ -2116,8 +2147,8 @@ public class WatchIsr implements Callable<Integer> {
             }
 
             ReplicaCounts total = now.total();
-            parts.add(lastKnown(now) + "brokers " + commas(now.brokers()));
-            parts.add(lastKnown(now) + "online " + total.online() + " of " + total.partitions());
+            parts.add((now.alive() ? "" : "last known: ") + "brokers " + commas(now.brokers()));
+            parts.add("online " + total.online() + " of " + total.partitions());
             parts.add("URP " + total.underReplicated());
             return parts;
         }
@@ -2157,7 +2188,7 @@ public class WatchIsr implements Callable<Integer> {
         static List<String> news(Snapshot before, Snapshot now, int width) {
             List<String> parts = isrMoves(before, now);
             if (!now.countsByTopic().equals(before.countsByTopic())) {
-                parts.add(lastKnown(now) + "in-sync replicas " + inSync(now.total()));
+                parts.add("in-sync replicas " + inSync(now.total()));
             }
             parts.addAll(describeCluster(now));
             if (!before.equals(Snapshot.EMPTY)) {
@@ -2232,8 +2263,11 @@ public class WatchIsr implements Callable<Integer> {
             return text.replaceAll("\\d{4}-\\d\\d-\\d\\dT([\\d:]{8})\\S*Z", "$1");
         }
 
-        static String lastKnown(Snapshot now) {
-            return now.alive() ? "" : "last known: ";
+        /** Other tools show the metadata as it is, so this explains why their counts differ. */
+        static Optional<String> stillListed(Snapshot now) {
+            ReplicaCounts listed = now.listed();
+            return Optional.of("metadata still lists " + listed.online() + " online, " + listed.inSync() + " in sync")
+                    .filter(text -> !listed.equals(now.total()));
         }
 
         static String inSync(ReplicaCounts counts) {
@@ -2289,6 +2323,7 @@ public class WatchIsr implements Callable<Integer> {
         private Scope scope;
         private Route quorumRoute;
         private long quorumAskedMs;
+        private long routedEpoch = -1;
         private long votersAskedMs = -DETOUR_MS;
 
         private enum Purpose {
@@ -2349,8 +2384,26 @@ public class WatchIsr implements Callable<Integer> {
             return poll(judge(), waitMs);
         }
 
+        /**
+         * Adds a description of the quorum that the caller has requested itself, at a time on the {@link AwakeClock}.
+         */
+        public void add(QuorumSample sample, long askedNanos) {
+            seen.onQuorumDescribed(sample, TimeUnit.NANOSECONDS.toMillis(askedNanos - startNanos), nowMs());
+        }
+
         private ClusterState poll(ClusterState state, long waitMs) throws InterruptedException {
-            boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+            ask(state, state.unansweredMs() > LATE_MS || state.status().isLeaderless());
+            try {
+                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
+                        .get(waitMs, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+                // The judge sees which requests have no response.
+            }
+            round.clear();
+            return judge();
+        }
+
+        private void ask(ClusterState state, boolean isLate) {
             if (isLate && scope == Scope.QUORUM) {
                 scope = Scope.ALL_NODES;
             }
@@ -2371,15 +2424,6 @@ public class WatchIsr implements Callable<Integer> {
                         .forEach(node ->
                                 start(Route.toBroker(Purpose.BOOTSTRAP, node), this::bootstrapAgain, port -> () -> {}));
             }
-
-            try {
-                CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new))
-                        .get(waitMs, TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-                // The judge sees which requests have no response.
-            }
-            round.clear();
-            return judge();
         }
 
         public String clusterId() {
@@ -2460,10 +2504,20 @@ public class WatchIsr implements Callable<Integer> {
                     .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                     .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                     .toList();
+            state.activeQuorum()
+                    .filter(any -> seen.followsNewCluster)
+                    .ifPresent(quorum -> spareBrokers(quorum, brokers));
+
+            // While a leader is silent, every broker would forward the request to it, until another has been elected.
+            boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
+                    && state.sample()
+                            .filter(quorum -> quorum.leader() == quorumRoute.id)
+                            .isPresent();
             boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
             boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
-                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+            boolean hasFailed = !isSilentLeader
+                    && (state.portOf(quorumRoute.id).hasFailed()
+                            || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
             if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
                 quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
                 quorumAskedMs = nowMs();
@@ -2479,6 +2533,24 @@ public class WatchIsr implements Callable<Integer> {
                 state.voters().stream()
                         .filter(voter -> !voter.isEmpty())
                         .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+            }
+        }
+
+        /**
+         * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
+         * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
+         */
+        private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
+            if (quorum.epoch() != routedEpoch
+                    && !quorumRoute.isController
+                    && !brokers.isEmpty()
+                    && lineOf(quorumRoute).isFree()) {
+                routedEpoch = quorum.epoch();
+                Route preferred = brokers.stream()
+                        .filter(route -> route.id == quorum.leader())
+                        .findAny()
+                        .orElse(brokers.getFirst());
+                quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
             }
         }
 
@@ -3675,9 +3747,9 @@ public class WatchIsr implements Callable<Integer> {
             return withoutAdding(replicas).size();
         }
 
-        /** Returns how many of the replicas that {@link #replicationFactor} counts are in the ISR. */
-        public int inSyncCount() {
-            return withoutAdding(isr).size();
+        /** Returns how many of the replicas that {@link #replicationFactor} counts are alive and in the ISR. */
+        public int inSyncCount(Set<Integer> downBrokers) {
+            return withoutAdding(liveIsr(downBrokers)).size();
         }
 
         private List<Integer> withoutAdding(List<Integer> ids) {

@@ -38,6 +38,7 @@
 //SOURCES ../lib/cluster/embedded/ClusterSettings.java
 //SOURCES ../lib/cluster/embedded/FailedLogs.java
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
+//SOURCES ../lib/cluster/leaders/ControllerWatch.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java
 //SOURCES ../lib/cluster/leaders/LeaderWatch.java

@@ -13,6 +13,7 @@
 //SOURCES ../lib/cluster/health/BrokerStatus.java
 //SOURCES ../lib/cluster/health/ClusterHealth.java
 //SOURCES ../lib/cluster/health/ConfiguredControllers.java
+//SOURCES ../lib/cluster/health/Disagreements.java
 //SOURCES ../lib/cluster/health/FailoverNotes.java
 //SOURCES ../lib/cluster/health/HealthConnection.java
 //SOURCES ../lib/cluster/health/HealthEvent.java
@@ -43,8 +44,7 @@
 //SOURCES ../lib/cluster/health/ReplicationNotes.java
 //SOURCES ../lib/cluster/health/ReplicationProbe.java
 //SOURCES ../lib/cluster/health/ReplicationQuery.java
-//SOURCES ../lib/cluster/health/RestartForecast.java
-//SOURCES ../lib/cluster/health/RestartRisks.java
+//SOURCES ../lib/cluster/health/RestartVerdict.java
 //SOURCES ../lib/cluster/health/ThrottleQuery.java
 //SOURCES ../lib/cluster/health/Throttles.java
 //SOURCES ../lib/cluster/health/Unchecked.java
@@ -53,6 +53,9 @@
 //SOURCES ../lib/core/connection/KafkaSettings.java
 //SOURCES ../lib/core/connection/OffsetRequests.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/forecast/Impact.java
+//SOURCES ../lib/core/forecast/StopEvidence.java
+//SOURCES ../lib/core/forecast/StopForecast.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java
 //SOURCES ../lib/core/kafka/BrokerState.java
 //SOURCES ../lib/core/kafka/ClusterJudge.java
@@ -74,6 +77,7 @@
 //SOURCES ../lib/core/peers/Mismatch.java
 //SOURCES ../lib/core/peers/Peers.java
 //SOURCES ../lib/core/peers/PortKnocks.java
+//SOURCES ../lib/core/peers/SettingsResponse.java
 //SOURCES ../lib/core/peers/VoterPorts.java
 //SOURCES ../lib/core/util/Phrases.java
 //SOURCES ../lib/options/cluster/NodesFolder.java

@@ -12,4 +12,11 @@
 //SOURCES ../lib/cluster/probe/ProbeTable.java
 //SOURCES ../lib/core/connection/RoundTrip.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/kafka/ClusterJudge.java
+//SOURCES ../lib/core/kafka/ClusterNodes.java
+//SOURCES ../lib/core/kafka/ClusterState.java
+//SOURCES ../lib/core/kafka/Observations.java
 //SOURCES ../lib/core/kafka/QuorumSample.java
+//SOURCES ../lib/core/kafka/QuorumStatus.java
+//SOURCES ../lib/core/observer/ClusterObserver.java
+//SOURCES ../lib/core/observer/NodeLine.java

@@ -1,5 +1,6 @@
 // Generated for scripts/WatchLeaders.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
+//SOURCES ../lib/cluster/leaders/ControllerWatch.java
 //SOURCES ../lib/cluster/leaders/LeaderLink.java
 //SOURCES ../lib/cluster/leaders/LeaderListing.java
 //SOURCES ../lib/cluster/leaders/LeaderView.java

@@ -35,7 +35,8 @@ class SharedClassesTest {
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
             + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl OwnFiles"
-            + " ProcessStat RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts",
+            + " ProcessStat RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts"
+            + " SettingsResponse Impact StopEvidence StopForecast",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",

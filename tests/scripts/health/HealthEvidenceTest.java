@@ -279,7 +279,7 @@ class HealthEvidenceTest {
 
         brokers.metadataVersion = METADATA_VERSION_OF_3_6;
         assertOutput(Cli.MISSED, "lower min.insync.replicas", health());
-        assertTrue(forecastOfKill().contains("0 fall under min ISR"), "the partitions are already unwritable");
+        assertTrue(forecastOfKill().contains("already fail in 3 partitions"));
     }
 
     @Test
@@ -301,7 +301,8 @@ class HealthEvidenceTest {
     }
 
     private String forecastOfKill() {
-        return TestCluster.run(KillNode::run, "1", "--dry-run", "--runtime=external", "-b", brokers.address())
+        return TestCluster.run(
+                        KillNode::run, "1", "--dry-run", "--force", "--runtime=external", "-b", brokers.address())
                 .exits(Cli.OK)
                 .err();
     }

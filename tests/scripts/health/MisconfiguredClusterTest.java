@@ -289,7 +289,7 @@ class MisconfiguredClusterTest {
 
         assertEquals(
                 losesRecords,
-                run(KillNode::run, node, "--runtime=external", "--dry-run")
+                run(KillNode::run, node, "--runtime=external", "--dry-run", "--force")
                         .exits(Cli.OK)
                         .err()
                         .contains(loss));
@@ -337,7 +337,7 @@ class MisconfiguredClusterTest {
         TestCluster.Run watch = run(WatchIsr::run, "--once", "--until=in-sync");
         assertSays(watch, Cli.MISSED, "state is unknown");
         assertFalse(watch.out().contains("offline"), watch.out());
-        assertSays(run(KillNode::run, "1", "--runtime=external", "--dry-run"), Cli.OK, "Kafka's rules", "--force");
+        assertSays(run(KillNode::run, "1", "--runtime=external", "--dry-run"), Cli.REFUSED, "Kafka's rules", "--force");
         assertTrue(run(Health::run).out().contains("their state is unknown"));
     }
 

@@ -166,18 +166,18 @@ class DedicatedFaultsTest {
     void aBrokerIsNoVoter() throws Exception {
         says(
                 killNode("101", "--dry-run"),
-                0,
+                12,
                 "Would kill node 101 (kafka101).\nWith this fault, 1 of 1 voters remains, so the quorum holds."
                         + " The links between the remaining nodes can't be checked."
                         + " Of 2 partitions, 0 fall under min ISR and 2 go offline."
                         + " Writes with acks=all stop in 1 topic: ");
         says(
                 killNode("controller", "--dry-run"),
-                0,
+                12,
                 "Would kill node 3000 (kafka3000), the active controller.\n"
                     + "With this fault, 0 of 1 voters remain, so the quorum is lost. Of 2 partitions, 0 fall under min"
                     + " ISR and 0 go offline.\n"
-                    + "This fault requires --force.\n");
+                    + "This fault requires --force. Nothing was done.\n");
     }
 
     @Test

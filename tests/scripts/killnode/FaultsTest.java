@@ -133,7 +133,7 @@ class FaultsTest {
             long alone = partitions(admin, "single").stream()
                     .filter(p -> p.leader().id() == id)
                     .count();
-            TestCluster.Run run = TestCluster.killNode("" + id, "--dry-run").exits(0);
+            TestCluster.Run run = TestCluster.killNode("" + id, "--dry-run").exits(alone > 0 ? 12 : 0);
             assertEquals("", run.out());
             String offline = alone + (alone == 1 ? " goes" : " go") + " offline";
             String sentence = "Would kill node " + id + " (" + NodeSpec.name(id) + ").\n"
@@ -225,8 +225,9 @@ class FaultsTest {
     }
 
     private static List<Integer> chosen(String... words) {
-        String[] args = Arrays.copyOf(words, words.length + 1);
+        String[] args = Arrays.copyOf(words, words.length + 2);
         args[words.length] = "--dry-run";
+        args[words.length + 1] = "--force";
         TestCluster.Run run = TestCluster.killNode(args).exits(0);
         Matcher m = Pattern.compile("(?m)^Would kill (.+)").matcher(run.err());
         assertTrue(m.find(), run.err());

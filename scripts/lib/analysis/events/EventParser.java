@@ -195,19 +195,8 @@ final class EventParser {
     }
 
     private static RunEvent.Isr isr(Event event, long at) {
-        int partitions = event.id("partitions");
-        int online = event.id("online");
-        long blocked = event.objects("partitionFaults").stream()
-                .filter(partition -> UNWRITABLE_STATES.contains(partition.text("state", "")))
-                .count();
-        var replicas = new RunEvent.Replicas(
-                (int) event.whole("inSync", 0),
-                (int) event.whole("replicas", 0),
-                partitions,
-                online,
-                event.id("underReplicated"),
-                (int) Math.max(blocked, partitions - online));
-
+        // Before version 0.9.0, the counts themselves were those of the metadata.
+        var listed = replicas(event, event.object("listed").orElse(event));
         var members = new RunEvent.Members(ids(event, "brokers"), ids(event, "answering"), ids(event, "controllers"));
         Set<String> topics = event.object("topics")
                 .map(each -> Set.copyOf(each.fields().keySet()))
@@ -216,7 +205,22 @@ final class EventParser {
         // Earlier releases added a remark after the time.
         String frozen = event.text("frozenSince", "").split(" ")[0];
         long frozenSince = frozen.isEmpty() ? 0 : Event.micros(Instant.parse(frozen));
-        return new RunEvent.Isr(look(event, at), replicas, members, topics, frozenSince);
+        return new RunEvent.Isr(look(event, at), replicas(event, event), listed, members, topics, frozenSince);
+    }
+
+    private static RunEvent.Replicas replicas(Event event, Event counts) {
+        int partitions = event.id("partitions");
+        int online = counts.id("online");
+        long blocked = event.objects("partitionFaults").stream()
+                .filter(partition -> UNWRITABLE_STATES.contains(partition.text("state", "")))
+                .count();
+        return new RunEvent.Replicas(
+                (int) counts.whole("inSync", 0),
+                (int) event.whole("replicas", 0),
+                partitions,
+                online,
+                counts.id("underReplicated"),
+                (int) Math.max(blocked, partitions - online));
     }
 
     private static Set<Integer> ids(Event event, String field) {

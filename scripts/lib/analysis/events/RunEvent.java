@@ -86,8 +86,11 @@ public sealed interface RunEvent {
     record Leader(Look look, TopicPartition partition, int node, List<Integer> isr, List<Integer> replicas)
             implements Sighting {}
 
-    /** @param frozenSince when the metadata stopped updating, or 0 */
-    record Isr(Look look, Replicas replicas, Members members, Set<String> topics, long frozenSince)
+    /**
+     * @param listed the counts of the metadata, which show when Kafka itself reacted
+     * @param frozenSince when the metadata stopped updating, or 0
+     */
+    record Isr(Look look, Replicas replicas, Replicas listed, Members members, Set<String> topics, long frozenSince)
             implements Sighting {}
 
     /** @param unwritable the partitions that are offline or below their min ISR */

@@ -32,22 +32,22 @@ final class IsrCounts {
         }
 
         Optional<Isr> before = TimeIndex.lastUntil(states, step.at(), Isr::at);
-        RunEvent.Replicas usual = before.map(Isr::replicas).orElse(new RunEvent.Replicas(0, 0, 0, 0, 0, 0));
+        RunEvent.Replicas usual = before.map(Isr::listed).orElse(new RunEvent.Replicas(0, 0, 0, 0, 0, 0));
         Isr previous = before.orElse(null);
         long notBefore = Long.MIN_VALUE;
         long fencedAfter = NEVER;
         int affected = 0;
         for (Isr seen : TimeIndex.between(states, step.lastAt(), step.nextOnSameNodes(), Isr::at)) {
-            boolean isBlocked = seen.replicas().unwritable() > usual.unwritable();
-            boolean wasBlocked = previous != null && previous.replicas().unwritable() > usual.unwritable();
+            boolean isBlocked = seen.listed().unwritable() > usual.unwritable();
+            boolean wasBlocked = previous != null && previous.listed().unwritable() > usual.unwritable();
             boolean isFenced = isFenced(step, seen);
             if (wasBlocked || (isFenced && previous != null && !isFenced(step, previous))) {
                 notBefore = Math.max(notBefore, sightings.previousLook(seen));
             }
 
             fencedAfter = isFenced ? Math.min(fencedAfter, notBefore) : fencedAfter;
-            affected = Math.max(affected, seen.replicas().underReplicated() - usual.underReplicated());
-            if (seen.replicas().partitions() >= usual.partitions() && !isBlocked && (isFenced || isBack(step, seen))) {
+            affected = Math.max(affected, seen.listed().underReplicated() - usual.underReplicated());
+            if (seen.listed().partitions() >= usual.partitions() && !isBlocked && (isFenced || isBack(step, seen))) {
                 long by = isFenced || wasBlocked ? seen.at() : Math.min(seen.at(), resumedAt(step));
                 return new Failover(new Moment(notBefore, by), Math.min(fencedAfter, notBefore), affected);
             }
@@ -60,7 +60,7 @@ final class IsrCounts {
 
         boolean isCalm = previous != null
                 && notBefore < resumedAt(step)
-                && previous.replicas().unwritable() <= usual.unwritable();
+                && previous.listed().unwritable() <= usual.unwritable();
         return new Failover(
                 new Moment(notBefore, isCalm ? resumedAt(step) : NEVER), Math.min(fencedAfter, notBefore), affected);
     }
@@ -75,7 +75,7 @@ final class IsrCounts {
         boolean isNamed = !brokers.isEmpty() && !step.nodes().isEmpty();
         return isNamed
                 ? Collections.disjoint(brokers, step.nodes())
-                : seen.replicas().underReplicated() > 0;
+                : seen.listed().underReplicated() > 0;
     }
 
     /** Right after a kill, the ISRs still list a node that hasn't started again. */
@@ -98,7 +98,7 @@ final class IsrCounts {
             boolean isListed = brokers.isEmpty() || brokers.containsAll(step.followers());
             if (seen.at() >= step.next() && lastOut == null && neverLeft != NEVER) {
                 break;
-            } else if (seen.replicas().underReplicated() > 0) {
+            } else if (seen.listed().underReplicated() > 0) {
                 // The missing replicas may belong to another fault.
                 boolean isOwn = !isListed || (seen.at() < step.next() && brokers.containsAll(usualBrokers));
                 notBefore = isOwn ? seen.at() : notBefore;
@@ -108,7 +108,7 @@ final class IsrCounts {
                 neverLeft = Math.min(neverLeft, seen.at());
             } else if (lastOut != null
                     && isListed
-                    && seen.replicas().partitions() >= lastOut.replicas().partitions()) {
+                    && seen.listed().partitions() >= lastOut.listed().partitions()) {
                 boolean isOwn = notBefore == lastOut.at() && seen.at() < step.next();
                 return new Moment(isOwn ? Math.max(notBefore, sightings.previousLook(seen)) : notBefore, seen.at());
             }

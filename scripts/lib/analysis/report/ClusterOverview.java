@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.cluster.health.TopicDetails;
+import scripts.lib.core.kafka.AffectedPartition;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PartitionState;
 import scripts.lib.steps.watchisr.Finding;
@@ -22,7 +23,7 @@ import scripts.lib.steps.watchisr.Snapshot;
  *
  * @param controller the active controller, or -1 if there is none or if the cluster doesn't reveal it
  * @param leaderless whether the quorum is known to have no leader
- * @param outdated whether the leaders and ISRs are only the last known ones
+ * @param outdated whether no broker has described the topics for a while
  * @param notes the progress of recoveries, and anything that is unknown
  * @param topics the topics, worst first
  */
@@ -85,12 +86,9 @@ public record ClusterOverview(
 
     /** @param metadataAge the time since a broker last described the topics */
     static ClusterOverview of(Snapshot seen, Duration metadataAge, TopicDetails details) {
-        // A dead broker keeps its leaderships and stays in the ISRs until a controller fences it.
         long online = seen.brokers().stream().filter(seen::responds).count();
-        boolean isLeaderless = seen.quorum().isLeaderless();
-        boolean isOutdated = isLeaderless
-                || online < seen.brokers().size()
-                || metadataAge.compareTo(MAX_METADATA_AGE.plus(seen.watched().pause())) > 0;
+        boolean isOutdated =
+                metadataAge.compareTo(MAX_METADATA_AGE.plus(seen.watched().pause())) > 0;
 
         var findings = new Findings(seen);
         List<Topic> topics = topicsOf(seen, details);
@@ -98,7 +96,7 @@ public record ClusterOverview(
                 online,
                 seen.allBrokers().size(),
                 seen.controller(),
-                isLeaderless,
+                seen.quorum().isLeaderless(),
                 isOutdated,
                 seen.total(),
                 severityOf(seen, findings),
@@ -135,36 +133,40 @@ public record ClusterOverview(
     }
 
     private static List<Topic> topicsOf(Snapshot seen, TopicDetails details) {
-        Map<PartitionReplicas, PartitionState> states = new LinkedHashMap<>();
-        seen.affected().forEach(partition -> states.put(partition.replicas(), partition.state()));
-        seen.watched().partitions().forEach(partition -> states.putIfAbsent(partition, PartitionState.HEALTHY));
-        var byTopic = states.keySet().stream().collect(Collectors.groupingBy(PartitionReplicas::topic));
+        Map<PartitionReplicas, AffectedPartition> judged = new LinkedHashMap<>();
+        seen.affected().forEach(partition -> judged.put(partition.replicas(), partition));
+        for (PartitionReplicas partition : seen.watched().partitions()) {
+            judged.computeIfAbsent(
+                    partition,
+                    _ -> new AffectedPartition(partition, PartitionState.HEALTHY, partition.isr(), List.of()));
+        }
+        var byTopic = judged.keySet().stream().collect(Collectors.groupingBy(PartitionReplicas::topic));
+        Map<String, ReplicaCounts> counts = seen.countsByTopic();
 
         List<Topic> topics = new ArrayList<>();
         for (String name : seen.topicsWorstFirst()) {
             List<Partition> rows = new ArrayList<>();
             for (PartitionReplicas partition : byTopic.getOrDefault(name, List.of())) {
                 TopicDetails known = hasRespondingLeader(partition, seen) ? details : TopicDetails.UNKNOWN;
-                boolean isUnknown = !seen.isUnderstood() && states.get(partition) == PartitionState.HEALTHY;
-                rows.add(partitionRow(partition, isUnknown ? State.UNKNOWN : State.of(states.get(partition)), known));
+                rows.add(partitionRow(judged.get(partition), seen.isUnderstood(), known));
             }
 
             // The lab watches its topics before it creates them.
             if (!rows.isEmpty()) {
-                topics.add(topicRow(name, byTopic.get(name), rows));
+                topics.add(topicRow(name, byTopic.get(name), counts.get(name), rows));
             }
         }
         return topics;
     }
 
-    private static Topic topicRow(String name, List<PartitionReplicas> partitions, List<Partition> rows) {
+    private static Topic topicRow(
+            String name, List<PartitionReplicas> partitions, ReplicaCounts counts, List<Partition> rows) {
         var factors = partitions.stream()
                 .map(PartitionReplicas::replicationFactor)
                 .distinct()
                 .sorted();
         int minIsr =
                 partitions.stream().mapToInt(PartitionReplicas::minIsr).max().orElseThrow();
-        var counts = ReplicaCounts.of(partitions);
         return new Topic(
                 name,
                 rows.get(0).state(),
@@ -174,16 +176,18 @@ public record ClusterOverview(
                 rows);
     }
 
-    private static Partition partitionRow(PartitionReplicas partition, State state, TopicDetails details) {
+    private static Partition partitionRow(AffectedPartition judged, boolean isUnderstood, TopicDetails details) {
+        PartitionReplicas partition = judged.replicas();
         TopicPartition key = partition.partition();
-        boolean isLeaderHidden = partition.leader() < 0 && partition.isOnline();
+        int leader = judged.state() == PartitionState.NO_LEADER ? PartitionReplicas.NO_LEADER_ID : partition.leader();
+        boolean isLeaderHidden = leader < 0 && judged.state() != PartitionState.NO_LEADER;
         return new Partition(
                 key.partition(),
-                state,
-                isLeaderHidden ? null : partition.leader(),
+                !isUnderstood && judged.state() == PartitionState.HEALTHY ? State.UNKNOWN : State.of(judged.state()),
+                isLeaderHidden ? null : leader,
                 partition.replicas(),
                 partition.adding(),
-                partition.isr(),
+                judged.liveIsr(),
                 details.records().get(key),
                 details.bytes().get(key));
     }

@@ -8,7 +8,7 @@ import scripts.lib.analysis.events.RunEvent;
  *
  * @param brokers empty if the event doesn't list them
  */
-record IsrState(RunEvent.Replicas replicas, long frozenSince, Set<Integer> brokers) {
+record IsrState(RunEvent.Replicas replicas, int listedInSync, long frozenSince, Set<Integer> brokers) {
     boolean hasBroker(long id) {
         return brokers.isEmpty() || brokers.contains((int) id);
     }

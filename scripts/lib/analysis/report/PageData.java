@@ -180,6 +180,7 @@ public final class PageData {
                 Map.of(
                         "x", StateChanges.times(replicas, run::seconds),
                         "inSync", counts(replicas, Replicas::inSync),
+                        "listed", StateChanges.values(replicas, IsrState::listedInSync),
                         "replicas", counts(replicas, Replicas::all),
                         "urp", counts(replicas, Replicas::underReplicated),
                         "online", counts(replicas, Replicas::online),

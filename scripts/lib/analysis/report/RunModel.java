@@ -162,6 +162,7 @@ final class RunModel {
                         seen.at(),
                         new IsrState(
                                 seen.replicas(),
+                                seen.listed().inSync(),
                                 seen.frozenSince(),
                                 seen.members().brokers()));
                 controllersOnly.addAll(seen.members().controllers());

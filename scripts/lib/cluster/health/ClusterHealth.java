@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.forecast.StopEvidence;
 import scripts.lib.core.kafka.AffectedPartition;
 import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.ImpactModel.LinkFaults;
@@ -62,20 +63,32 @@ public record ClusterHealth(
                 List.of());
     }
 
-    /** Returns the model that predicts the impact of further faults. */
-    ImpactModel model(Set<Integer> downBrokers) {
+    StopEvidence toEvidence() {
         int controller = quorum.isKnown() || quorum.isLost() ? quorum.controller() : ImpactModel.ZOOKEEPER;
-        return new ImpactModel(
+        var cluster = new ImpactModel(
                 quorum.voters(),
                 quorum.liveVoters(),
                 controller,
                 quorum.absentVoters(),
-                downBrokers,
-                Mismatch.addTo(links.orElse(LinkFaults.NONE), mismatches));
-    }
+                downBrokers(),
+                links.orElse(LinkFaults.NONE));
 
-    ImpactModel modelWithout(int node, Set<Integer> downBrokers) {
-        return model(downBrokers).without(List.of(node));
+        // The replicas on a failed disk stay in the ISR until the controller reacts. Two processes with one ID can
+        // displace each other from the ISR.
+        Set<Integer> doubtful = nodesWithProblem(Set.of(Kind.OFFLINE_DIRECTORY, Kind.DUPLICATE_ID)::contains);
+        doubtful.removeAll(downBrokers());
+        doubtful.addAll(uncertainBrokers);
+
+        var survey = new StopEvidence.Survey(
+                nodesWithProblem(Kind.UNREACHABLE_LEADER::equals), replication.lagging(), replication.unserved());
+        return new StopEvidence(
+                cluster,
+                mismatches,
+                partitions,
+                uncleanTopics,
+                doubtful,
+                nodesWithProblem(Kind.MISSING_LISTENER::equals),
+                survey);
     }
 
     /** Returns how many more voters can fail, even if the leader is among them. */
@@ -100,11 +113,12 @@ public record ClusterHealth(
         return NodeProblem.downBrokers(nodeProblems);
     }
 
-    /** Returns the IDs of all known brokers and voters. */
+    /** Returns the IDs of all known brokers and controllers. */
     Set<Integer> nodes() {
         Set<Integer> nodes = nodesWithProblem(kind -> true);
         nodes.addAll(brokers);
         nodes.addAll(quorum.voters());
+        nodes.addAll(quorum.observers());
         return nodes;
     }
 

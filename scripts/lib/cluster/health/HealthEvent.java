@@ -11,7 +11,7 @@ import scripts.lib.core.kafka.AffectedPartition;
 public final class HealthEvent {
     private HealthEvent() {}
 
-    public static Map<String, Object> fields(ClusterHealth health, Optional<RestartForecast> restart) {
+    public static Map<String, Object> fields(ClusterHealth health, Optional<RestartVerdict> restart) {
         QuorumHealth quorum = health.quorum();
         List<AffectedPartition> partitionProblems = health.partitionProblems();
         List<EventFields> nodeEntries =
@@ -39,7 +39,7 @@ public final class HealthEvent {
                 .with("reassignments", health.reassignmentCount())
                 .with("notShown", unchecked)
                 .with("notes", health.notes());
-        restart.ifPresent(forecast -> fields.with("restart", restartFields(forecast)));
+        restart.ifPresent(verdict -> fields.with("restart", restartFields(verdict)));
         return fields.asMap();
     }
 
@@ -74,18 +74,19 @@ public final class HealthEvent {
         return fields.with("help", health.advice(problem));
     }
 
-    private static EventFields restartFields(RestartForecast forecast) {
+    private static EventFields restartFields(RestartVerdict verdict) {
         List<EventFields> topics = new ArrayList<>();
-        for (var topic : forecast.unwritableCountsByTopic().entrySet()) {
+        for (var topic : verdict.unwritableCountsByTopic().entrySet()) {
             topics.add(new EventFields().with("topic", topic.getKey()).with("partitions", topic.getValue()));
         }
 
         return new EventFields()
-                .with("node", forecast.node())
-                .with("harmless", forecast.isHarmless())
-                .with("quorumHolds", forecast.quorumHolds())
-                .with("linksChecked", forecast.health().links().isPresent())
+                .with("node", verdict.nodes().first())
+                .with("nodes", List.copyOf(verdict.nodes()))
+                .with("harmless", verdict.isHarmless())
+                .with("quorumHolds", verdict.isQuorumKnownToHold())
+                .with("linksChecked", verdict.health().links().isPresent())
                 .with("stops", topics)
-                .with("reason", forecast.describe());
+                .with("reason", verdict.describe());
     }
 }

@@ -3,6 +3,7 @@ package scripts.lib.cluster.health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,28 +39,26 @@ public final class HealthQuery {
     private final HealthConnection connection;
     private final Admin admin;
     private final ExecutorService executor;
-    private final Optional<Integer> nodeToRestart;
+    private final Set<Integer> restarting;
     private final List<Unchecked> unchecked = new ArrayList<>();
 
-    private HealthQuery(
-            HealthConnection connection, Admin admin, ExecutorService executor, Optional<Integer> nodeToRestart) {
+    private HealthQuery(HealthConnection connection, Admin admin, ExecutorService executor, Set<Integer> restarting) {
         this.connection = connection;
         this.admin = admin;
         this.executor = executor;
-        this.nodeToRestart = nodeToRestart;
+        this.restarting = restarting;
     }
 
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
-    public static ClusterHealth run(ClusterConnection cluster, Optional<Integer> nodeToRestart, Path dataDir)
-            throws Exception {
+    public static ClusterHealth run(ClusterConnection cluster, Set<Integer> restarting, Path dataDir) throws Exception {
         try {
-            return observe(cluster, nodeToRestart, dataDir);
+            return observe(cluster, restarting, dataDir);
         } catch (ClusterChoice.Ambiguous e) {
             return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e, cluster));
         }
     }
 
-    private static ClusterHealth observe(ClusterConnection cluster, Optional<Integer> nodeToRestart, Path dataDir)
+    private static ClusterHealth observe(ClusterConnection cluster, Set<Integer> restarting, Path dataDir)
             throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
         try (ClusterObserver observer = ClusterObserver.open(cluster.clients(), ClusterObserver.Scope.QUORUM)) {
@@ -74,10 +73,10 @@ public final class HealthQuery {
                 ConnectedAdmin.turnTo(admin, source, connection.totalTimeoutMs());
                 NodeView view = observer.contact.view();
                 var separate = executor.submit(new AddressSurvey(connection, view, executor)::findSeparateClusters);
-                HealthQuery query = new HealthQuery(connection, admin, executor, nodeToRestart);
+                HealthQuery query = new HealthQuery(connection, admin, executor, restarting);
                 Nodes nodes = query.queryNodes(new QuorumQuery(connection, observer, admin));
                 return separate.get().isEmpty()
-                        ? HealthRules.judge(query.query(nodes, view, dataDir), nodeToRestart, connection.tools())
+                        ? HealthRules.judge(query.query(nodes, view, dataDir), restarting, connection.tools())
                         : ClusterHealth.ofSeparateClusters(separate.get());
             } finally {
                 admin.close(Duration.ZERO);
@@ -161,7 +160,7 @@ public final class HealthQuery {
         Map<Node, PortState> ports = nodes.quorumQuery.controllerPorts(peers.addresses(), nodes.quorum.absentVoters());
         Set<Integer> withoutListener =
                 MissingListeners.find(connection, view, partitions.partitions(), nodes.listed(), nodes::progressOf);
-        addMinIsrs(partitions, serving, survey);
+        addMinIsrs(partitions, nodes, survey);
         InternalTopicQuery internal = queryInternalTopics(partitions, logDirs, nodes.listed(), serving);
         nodes.brokerQuery.findUnprovenAddresses(nodes.brokers).ifPresent(unchecked::add);
 
@@ -173,7 +172,7 @@ public final class HealthQuery {
                 internal.withOneReplica(),
                 ThrottleQuery.run(
                         admin,
-                        new Throttles(peers.settings(), nodeToRestart),
+                        new Throttles(peers.settings(), restarting),
                         partitions.partitions(),
                         connection.requestTimeoutMs()));
         return new HealthSnapshot(
@@ -203,9 +202,8 @@ public final class HealthQuery {
             return ReplicationProbe.Demand.LEADERS_ONLY;
         }
 
-        boolean needsFollowers = nodeToRestart.isPresent()
-                && partitions.partitions().stream()
-                        .anyMatch(partition -> partition.replicas().contains(nodeToRestart.get()));
+        boolean needsFollowers = partitions.partitions().stream()
+                .anyMatch(partition -> !Collections.disjoint(partition.replicas(), restarting));
         return needsFollowers ? ReplicationProbe.Demand.TWO_SAMPLES : ReplicationProbe.Demand.ONE_SAMPLE;
     }
 
@@ -221,22 +219,26 @@ public final class HealthQuery {
                 Unchecked.of(hidden.size() + " of " + total + " topics", "the principal needs DESCRIBE on them"));
     }
 
-    private void addMinIsrs(PartitionQuery partitions, List<Integer> serving, ReplicaSurvey survey)
-            throws InterruptedException {
+    private void addMinIsrs(PartitionQuery partitions, Nodes nodes, ReplicaSurvey survey) throws InterruptedException {
+        Peers peers = nodes.peers();
+        List<Integer> serving = List.copyOf(peers.settings().keySet());
         int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE);
 
         // If the brokers cap min ISR, a fully replicated partition meets it, and its value matters only after a loss.
         MinIsrCap cap = serving.isEmpty() ? MinIsrCap.UNKNOWN : MinIsrCap.query(admin, serving.get(0), timeoutMs);
-        partitions.addMinIsrs(
+        boolean usesDefaults = partitions.addMinIsrs(
                 partition -> cap != MinIsrCap.CAPPED
                         || !partition.hasFullIsr()
                         || !serving.containsAll(partition.isr())
                         || survey.hasSlowFollower(partition)
-                        || nodeToRestart.isPresent(),
+                        || !restarting.isEmpty(),
                 cap,
-                nodeToRestart.isPresent() ? serving : List.of(),
+                restarting.isEmpty() ? 0 : peers.highestMinIsr(),
                 connection.totalTimeoutMs());
         unchecked.addAll(partitions.unchecked());
+        if (usesDefaults && !restarting.isEmpty()) {
+            nodes.brokerQuery.findUnreadDefaults(serving).ifPresent(unchecked::add);
+        }
     }
 
     /** Kafka also assigns new replicas to fenced brokers, so these count too. */

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,11 +53,11 @@ final class HealthRules {
                 snapshot.topics().isComplete()));
     }
 
-    static ClusterHealth judge(HealthSnapshot snapshot, Optional<Integer> nodeToRestart, KafkaTools tools) {
-        return new HealthRules(snapshot).judge(nodeToRestart, tools);
+    static ClusterHealth judge(HealthSnapshot snapshot, Set<Integer> restarting, KafkaTools tools) {
+        return new HealthRules(snapshot).judge(restarting, tools);
     }
 
-    private ClusterHealth judge(Optional<Integer> nodeToRestart, KafkaTools tools) {
+    private ClusterHealth judge(Set<Integer> restarting, KafkaTools tools) {
         List<NodeProblem> problems = findNodeProblems();
         var replicas = new ReplicationFindings(partitions, snapshot.survey().evidence(), diagnosedBrokers(problems));
         problems.addAll(replicas.problems());
@@ -83,7 +82,7 @@ final class HealthRules {
                 snapshot.links(),
                 mismatches,
                 snapshot.topics().unclean(),
-                findNotes(problems, nodeToRestart, tools));
+                findNotes(problems, restarting, tools));
     }
 
     private List<NodeProblem> findNodeProblems() {
@@ -134,14 +133,15 @@ final class HealthRules {
         return diagnosed;
     }
 
-    private List<String> findNotes(List<NodeProblem> problems, Optional<Integer> nodeToRestart, KafkaTools tools) {
+    private List<String> findNotes(List<NodeProblem> problems, Set<Integer> restarting, KafkaTools tools) {
         HealthSnapshot.Topics topics = snapshot.topics();
         Peers peers = snapshot.peers();
         List<Integer> serving = List.copyOf(peers.settings().keySet());
 
         List<String> notes = FailoverNotes.of(partitions, serving, topics.withOneReplica(), topics.unclean(), tools);
         notes.addAll(FailoverNotes.aboutPlacement(partitions, snapshot.brokers(), snapshot.quorum(), problems));
-        notes.addAll(new Throttles(peers.settings(), nodeToRestart).describe(partitions, topics.throttled(), tools));
+        notes.addAll(new Throttles(peers.settings(), restarting).describe(partitions, topics.throttled(), tools));
+        notes.addAll(Disagreements.among(peers.settings()));
         voters.assumption().ifPresent(notes::add);
 
         List<Integer> unread =
@@ -150,7 +150,7 @@ final class HealthRules {
             notes.add("The settings of " + HealthText.nodes("broker", unread) + " can't be read, so the listeners,"
                     + " the login mechanisms and the controller addresses weren't compared.");
         }
-        notes.addAll(new ReplicationNotes(partitions, snapshot.survey()).list(nodeToRestart));
+        notes.addAll(new ReplicationNotes(partitions, snapshot.survey()).list(restarting));
         return notes;
     }
 }

@@ -21,7 +21,7 @@ public final class HealthScreen {
     }
 
     /** Returns the lines to print. The first is the restart forecast if there is one, and otherwise the summary. */
-    public List<String> lines(Optional<RestartForecast> restart, int width) {
+    public List<String> lines(Optional<RestartVerdict> restart, int width) {
         List<String> lines = new ArrayList<>();
         restart.ifPresent(forecast -> lines.add(forecast.describe()));
         lines.add(new HealthSummary(health, partitionProblems).describe());

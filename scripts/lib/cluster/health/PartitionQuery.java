@@ -156,16 +156,17 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
     /**
      * Adds the min ISR to each topic that has a matching partition.
      *
-     * @param futureLeaders the brokers whose own defaults count too. The defaults differ during a rolling change.
+     * @param highestDefault the highest default of a broker that may become a leader, or 0 if only today's count
+     * @return whether any of the topics has no value of its own
      */
-    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap, List<Integer> futureLeaders, int timeoutMs)
+    boolean addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap, int highestDefault, int timeoutMs)
             throws InterruptedException {
         List<String> selected = partitions.stream()
                 .filter(needsMinIsr)
                 .map(PartitionReplicas::topic)
                 .distinct()
                 .toList();
-        MinIsrs minIsrs = fetchMinIsrs(selected, futureLeaders, timeoutMs);
+        MinIsrs minIsrs = fetchMinIsrs(selected, timeoutMs).withDefault(highestDefault);
 
         boolean dependsOnCap = partitions.stream().anyMatch(minIsrs::exceedsReplicasOf);
         if (dependsOnCap && cap == MinIsrCap.UNKNOWN) {
@@ -174,10 +175,10 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
         }
 
         partitions.replaceAll(partition -> minIsrs.applyTo(partition, cap));
+        return !minIsrs.inherited().isEmpty();
     }
 
-    private MinIsrs fetchMinIsrs(List<String> selected, List<Integer> futureLeaders, int timeoutMs)
-            throws InterruptedException {
+    private MinIsrs fetchMinIsrs(List<String> selected, int timeoutMs) throws InterruptedException {
         MinIsrs minIsrs = MinIsrs.query(admin, selected, timeoutMs);
         policies.putAll(minIsrs.policies());
 
@@ -191,13 +192,7 @@ final class PartitionQuery implements ReplicationQuery.Metadata {
         }
         addUnchecked("the min ISR", failuresByReason);
 
-        try {
-            return minIsrs.withHighestDefault(admin, futureLeaders);
-        } catch (ExecutionException e) {
-            String reason = Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE_CONFIGS);
-            unchecked.add(Unchecked.of("the default min ISR of each broker", reason));
-            return minIsrs;
-        }
+        return minIsrs;
     }
 
     /** A topic that was deleted in the meantime isn't a failure. */

@@ -2,6 +2,7 @@ package scripts.lib.cluster.health;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import scripts.lib.core.kafka.PortState;
 
 /**
@@ -11,14 +12,30 @@ import scripts.lib.core.kafka.PortState;
  * @param voters the IDs of all voters
  * @param liveVoters the voters that are alive and caught up or, if the quorum is lost, the voters that respond
  * @param downVoters the voters that are provably not voting
+ * @param observers the nodes that the quorum lists without a vote, which are brokers or controllers
  * @param lossMessage a description of the lost quorum, or an empty string if the quorum is healthy or unknown
  */
 public record QuorumHealth(
-        int controller, List<Integer> voters, List<Integer> liveVoters, List<Integer> downVoters, String lossMessage) {
+        int controller,
+        List<Integer> voters,
+        List<Integer> liveVoters,
+        List<Integer> downVoters,
+        Set<Integer> observers,
+        String lossMessage) {
     static final int NO_CONTROLLER_ID = -1;
 
     /** The cluster uses ZooKeeper, or the quorum couldn't be checked. */
     static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), List.of(), "");
+
+    /** Describes a quorum whose observers are unknown. */
+    QuorumHealth(
+            int controller,
+            List<Integer> voters,
+            List<Integer> liveVoters,
+            List<Integer> downVoters,
+            String lossMessage) {
+        this(controller, voters, liveVoters, downVoters, Set.of(), lossMessage);
+    }
 
     /**
      * Describes a quorum in which no active controller was found. Silence doesn't prove that a voter is down, because a

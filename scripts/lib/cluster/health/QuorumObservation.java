@@ -93,7 +93,12 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
     /** Only the voters that are provably alive and caught up count as live. */
     QuorumHealth toHealth() {
         return new QuorumHealth(
-                last.leader(), last.voterIds(), votersWith(Progress.CAUGHT_UP), votersWith(Progress.SILENT), "");
+                last.leader(),
+                last.voterIds(),
+                votersWith(Progress.CAUGHT_UP),
+                votersWith(Progress.SILENT),
+                last.observerIds(),
+                "");
     }
 
     private List<Integer> votersWith(Progress progress) {

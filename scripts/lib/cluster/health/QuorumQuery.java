@@ -124,13 +124,19 @@ final class QuorumQuery {
     }
 
     private QuorumHealth unknown(String reason) {
-        unchecked.add(Unchecked.of("the quorum", reason));
+        unchecked.add(Unchecked.of(Unchecked.QUORUM, reason));
         return QuorumHealth.UNKNOWN;
     }
 
     private QuorumHealth fromOneSample(QuorumSample quorum) {
         unchecked.add(Unchecked.of("whether the voters are alive now", "the active controller didn't respond"));
-        return new QuorumHealth(quorum.leader(), quorum.voterIds(), List.copyOf(quorum.followers()), List.of(), "");
+        return new QuorumHealth(
+                quorum.leader(),
+                quorum.voterIds(),
+                List.copyOf(quorum.followers()),
+                List.of(),
+                quorum.observerIds(),
+                "");
     }
 
     private QuorumHealth lostQuorum(ClusterState state) throws InterruptedException {

@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,13 +18,12 @@ import scripts.lib.core.kafka.PartitionReplicas;
  * @param unserved the partitions that have a leader according to the metadata, but for which it didn't answer
  * @param lagging the in-sync replicas that a restart can't count on
  */
-record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
-    static final Replication UNOBSERVED = new Replication(Set.of(), Set.of());
+record Replication(Set<TopicPartition> unserved, Map<TopicPartition, Set<Integer>> lagging) {
+    static final Replication UNOBSERVED = new Replication(Set.of(), Map.of());
 
     /**
      * An idle partition can't reveal a slow follower. So if a broker is behind in any partition, its idle replicas
-     * count
-     * as lagging too, unless it keeps up with the same leader in a busy partition.
+     * count as lagging too, unless it keeps up with the same leader in a busy partition.
      */
     static Replication of(List<PartitionReplicas> partitions, Map<TopicPartition, PartitionEvidence> evidence) {
         Set<Integer> behindSomewhere = new TreeSet<>();
@@ -40,7 +40,7 @@ record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
             }
         }
 
-        Replication found = new Replication(new HashSet<>(), new HashSet<>());
+        Replication found = new Replication(new HashSet<>(), new HashMap<>());
         for (PartitionReplicas partition : partitions) {
             if (evidence.containsKey(partition.partition())) {
                 found.add(
@@ -58,31 +58,16 @@ record Replication(Set<TopicPartition> unserved, Set<BrokerReplica> lagging) {
         if (!seen.isServed()) {
             unserved.add(name);
         }
-        seen.brokersWhosePace(Pace.BEHIND::equals).forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
+        seen.brokersWhosePace(Pace.BEHIND::equals).forEach(broker -> addLagging(name, broker));
 
         if (seen.isIdle()) {
             partition.isr().stream()
                     .filter(broker -> broker != partition.leader() && isSuspect.test(broker))
-                    .forEach(broker -> lagging.add(new BrokerReplica(name, broker)));
+                    .forEach(broker -> addLagging(name, broker));
         }
     }
 
-    boolean isLagging(PartitionReplicas partition, int broker) {
-        return lagging.contains(new BrokerReplica(partition.partition(), broker));
-    }
-
-    /** Returns the partition as it will be if its lagging replicas leave the ISR. */
-    PartitionReplicas withoutLagging(PartitionReplicas partition) {
-        return new PartitionReplicas(
-                partition.partition(),
-                partition.leader(),
-                partition.isr().stream()
-                        .filter(broker -> !isLagging(partition, broker))
-                        .toList(),
-                partition.replicas(),
-                partition.eligibleLeaders(),
-                partition.minIsr(),
-                partition.adding(),
-                partition.removing());
+    private void addLagging(TopicPartition partition, int broker) {
+        lagging.computeIfAbsent(partition, _ -> new TreeSet<>()).add(broker);
     }
 }

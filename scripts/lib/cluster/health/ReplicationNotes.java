@@ -1,6 +1,7 @@
 package scripts.lib.cluster.health;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +12,7 @@ import scripts.lib.core.kafka.PartitionReplicas;
 record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey) {
 
     /** Only the forecast of a restart claims that the followers keep up, so only it needs the limits of that claim. */
-    List<String> list(Optional<Integer> nodeToRestart) {
+    List<String> list(Set<Integer> restarting) {
         List<String> notes = new ArrayList<>();
         survey.addresses().stream()
                 .flatMap(each -> each.assumption().stream())
@@ -20,11 +21,11 @@ record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey
         aboutSlowFollowers().ifPresent(notes::add);
 
         List<PartitionReplicas> own = partitions.stream()
-                .filter(partition ->
-                        nodeToRestart.filter(partition.replicas()::contains).isPresent())
+                .filter(partition -> !Collections.disjoint(partition.replicas(), restarting))
                 .toList();
         aboutUnobservableFollowers(own).ifPresent(notes::add);
-        aboutIdlePartitions(own).ifPresent(notes::add);
+        aboutIdlePartitions(own, restarting.size() == 1 ? "this node" : "these nodes")
+                .ifPresent(notes::add);
         return notes;
     }
 
@@ -52,14 +53,14 @@ record ReplicationNotes(List<PartitionReplicas> partitions, ReplicaSurvey survey
         return brokers.isEmpty() ? Optional.empty() : Optional.of(note);
     }
 
-    private Optional<String> aboutIdlePartitions(List<PartitionReplicas> own) {
+    private Optional<String> aboutIdlePartitions(List<PartitionReplicas> own, String owner) {
         long idle = own.stream()
                 .map(partition -> survey.evidence().getOrDefault(partition.partition(), PartitionEvidence.NONE))
                 .filter(PartitionEvidence::isIdle)
                 .count();
         String rest = idle == 1
-                ? " of this node was idle, so it couldn't show that its followers keep up."
-                : " of this node were idle, so they couldn't show that their followers keep up.";
-        return idle == 0 ? Optional.empty() : Optional.of(HealthText.count(idle, "partition") + rest);
+                ? " was idle, so it couldn't show that its followers keep up."
+                : " were idle, so they couldn't show that their followers keep up.";
+        return idle == 0 ? Optional.empty() : Optional.of(HealthText.count(idle, "partition") + " of " + owner + rest);
     }
 }

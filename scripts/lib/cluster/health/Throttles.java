@@ -1,11 +1,11 @@
 package scripts.lib.cluster.health;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.core.kafka.PartitionReplicas;
@@ -17,7 +17,7 @@ import scripts.lib.core.peers.BrokerSettings;
  *
  * @param settings the settings of the running brokers
  */
-record Throttles(Map<Integer, BrokerSettings> settings, Optional<Integer> nodeToRestart) {
+record Throttles(Map<Integer, BrokerSettings> settings, Set<Integer> restarting) {
     private static final String FOLLOWER_RATE = "follower.replication.throttled.rate";
     private static final String LEADER_RATE = "leader.replication.throttled.rate";
 
@@ -63,8 +63,8 @@ record Throttles(Map<Integer, BrokerSettings> settings, Optional<Integer> nodeTo
             }
         }
 
-        boolean isRestarted = partition.replicas().size() > 1
-                && nodeToRestart.filter(partition.replicas()::contains).isPresent();
+        boolean isRestarted =
+                partition.replicas().size() > 1 && !Collections.disjoint(partition.replicas(), restarting);
         for (int broker : isRestarted ? partition.replicas() : List.<Integer>of()) {
             Stream.of(FOLLOWER_RATE, LEADER_RATE)
                     .filter(rate -> !throttles.contains(new Throttle(broker, rate, true)))

@@ -13,6 +13,7 @@ import scripts.lib.core.cli.Cli;
  * @param mattersForRestart whether the missing information could make a restart unsafe
  */
 public record Unchecked(String subject, String reason, boolean mattersForRestart) {
+    static final String QUORUM = "the quorum";
     static final String NEEDS_DESCRIBE = "the principal needs DESCRIBE on the cluster";
     static final String NEEDS_DESCRIBE_CONFIGS = "the principal needs DESCRIBE_CONFIGS on the cluster";
 

@@ -34,19 +34,13 @@ final class LeaderLink {
 
     private static final AtomicInteger CONNECTIONS = new AtomicInteger();
 
-    /** What is asked: a controller, or a broker that forwards, for the quorum's leader; a broker for metadata. */
+    /** After this long without a response, another connection is tried. */
+    private static final int REQUEST_TIMEOUT_MS = 10_000;
+
+    /** A controller is asked for the quorum, and a broker for its metadata. */
     enum Kind {
-        CONTROLLER(10_000),
-        BROKER(10_000),
-        /** It takes long while it looks for the controller itself. */
-        BY_BROKER(60_000);
-
-        /** After this long without an answer, another connection is tried. */
-        private final int timeoutMs;
-
-        Kind(int timeoutMs) {
-            this.timeoutMs = timeoutMs;
-        }
+        CONTROLLER,
+        BROKER
     }
 
     /** What owns the links and takes their answers. */
@@ -74,8 +68,6 @@ final class LeaderLink {
     boolean live;
     /** Whether it has refused a connection, or the credentials, and has never answered. */
     boolean unreachable;
-    /** The active controller by its last answer, or -1. */
-    int named = -1;
 
     int requests;
 
@@ -84,7 +76,7 @@ final class LeaderLink {
 
     private final Owner owner;
     private final KafkaClient client;
-    /** The client tells connections apart by the node's id, but a node has up to three. */
+    /** The client tells connections apart by the node's id, but a node has up to two. */
     final Node connection;
 
     private ClientResponse answer;
@@ -104,7 +96,7 @@ final class LeaderLink {
         properties.put("socket.connection.setup.timeout.ms", connectTimeoutMs);
         properties.put("socket.connection.setup.timeout.max.ms", connectTimeoutMs);
         properties.putAll(RECONNECTING);
-        return NetworkClients.create(properties, "watch-leaders", Kind.BROKER.timeoutMs);
+        return NetworkClients.create(properties, "watch-leaders", REQUEST_TIMEOUT_MS);
     }
 
     /** Connects or asks, as due; the client's next poll sends it. Returns the latest time for the next call. */
@@ -123,7 +115,8 @@ final class LeaderLink {
         // The client would swallow what the owner throws, so the answer is only kept here.
         RequestCompletionHandler keep = response -> answer = response;
         client.send(
-                client.newClientRequest(connection.idString(), request(), nowMs, true, kind.timeoutMs, keep), nowMs);
+                client.newClientRequest(connection.idString(), request(), nowMs, true, REQUEST_TIMEOUT_MS, keep),
+                nowMs);
     }
 
     private AbstractRequest.Builder<?> request() {
@@ -140,7 +133,7 @@ final class LeaderLink {
             disconnected();
         } else if (answer != null) {
             take(answer);
-        } else if (kind != Kind.BY_BROKER && isSilent(AwakeClock.nanoTime())) {
+        } else if (isSilent(AwakeClock.nanoTime())) {
             lost();
         }
     }
@@ -174,18 +167,20 @@ final class LeaderLink {
         }
     }
 
-    boolean isSilent(long now) {
+    private boolean isSilent(long now) {
         return pending && now - askedAt > SILENT + owner.roundTrip().forRequestMs(0) * MS;
     }
 
-    /**
-     * Returns when the last request was sent; null if that says nothing: a broker, or a paused node, may hold a request
-     * for long.
-     */
+    /** Returns when the last request was sent, or null if a paused node may have held it for long. */
     Instant asked() {
         long nanos = AwakeClock.nanoTime() - askedAt;
-        if (kind != Kind.CONTROLLER || nanos >= SILENT) return null;
+        if (nanos >= SILENT) return null;
         return Instant.now().minusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
+    }
+
+    /** Returns the age of a value of {@link #askedNanos}, or null if there is none. */
+    static Long msSince(Long nanos) {
+        return nanos == null ? null : Math.ceilDiv(System.nanoTime() - nanos, MS);
     }
 
     /** Closes the connection for good. */

@@ -1,11 +1,10 @@
 package scripts.lib.cluster.leaders;
 
-import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.AwakeClock;
 
-/** The active controller and the partitions, from answers that may be stale. Reports each change. */
+/** The partitions, from answers that may be stale. Reports each change. */
 final class LeaderView {
     /** A state that one broker has just reported as replaced is not taken from another broker for this long. */
     private static final long LAG = 300 * LeaderLink.MS;
@@ -19,9 +18,6 @@ final class LeaderView {
     }
 
     interface Changes {
-        /** @param at when the request was sent, or null: the election ended between that and now */
-        void controller(int node, int epoch, Instant at);
-
         void leader(TopicPartition partition, Leader leader);
     }
 
@@ -30,17 +26,10 @@ final class LeaderView {
     private final Map<TopicPartition, Leader> replaced = new HashMap<>();
     private final Map<TopicPartition, Long> knownSince = new HashMap<>();
     private final Map<Integer, Map<TopicPartition, Leader>> views = new HashMap<>();
-    private int controller = -1;
-    private int epoch = -1;
-    private boolean reported;
     private long changedAt = AwakeClock.nanoTime();
 
     LeaderView(Changes changes) {
         this.changes = changes;
-    }
-
-    int controller() {
-        return controller;
     }
 
     long changedAt() {
@@ -50,25 +39,6 @@ final class LeaderView {
     /** Returns whether a partition has a dead leader or ISR member, or a live replica that has yet to catch up. */
     boolean isDegraded(Set<Integer> live) {
         return known.values().stream().anyMatch(leader -> leader.isDegraded(live));
-    }
-
-    /**
-     * Takes the quorum's leader. A former leader that resumes after a pause still reports its old epoch. A new leader
-     * answers only when it has finished becoming the leader, which takes tens of milliseconds on a busy machine.
-     */
-    void seeController(int node, int leaderEpoch, Instant askedAt) {
-        boolean isKnown = reported && node == controller && leaderEpoch == epoch;
-        if (leaderEpoch < epoch || isKnown) return;
-        reported = true;
-        controller = node;
-        epoch = leaderEpoch;
-        changedAt = AwakeClock.nanoTime();
-        changes.controller(node, epoch, askedAt);
-    }
-
-    /** Takes that the quorum has no leader any more. */
-    void seeNoController() {
-        seeController(-1, epoch, null);
     }
 
     /**

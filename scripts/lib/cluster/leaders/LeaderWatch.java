@@ -1,6 +1,5 @@
 package scripts.lib.cluster.leaders;
 
-import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,42 +9,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.ClusterConnection;
-import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
-import scripts.lib.core.events.ControllerEvent;
 import scripts.lib.core.events.LeaderEvent;
+import scripts.lib.core.kafka.ClusterState;
+import scripts.lib.core.observer.ClusterObserver;
 import scripts.lib.core.util.AwakeClock;
 import scripts.lib.core.util.Reporter;
 
 /**
- * Sees each change of controller, leader and ISR within about 10 ms. It holds a connection to each controller and
- * broker: a killed process closes it, which starts the next poll. While the quorum has no leader, each controller is
- * asked every 10 ms (only the leader answers, and at once); when there is one, each broker is asked for its metadata,
- * every 10 ms while a partition is degraded. A connection has at most one request at a time; when nothing is degraded,
- * or nothing has changed for a minute, each is asked four times a second.
+ * Polls the controllers and the brokers for each change of the active controller, a leader or an ISR. It holds a
+ * connection to each, which a killed process closes. While an election may be running, each controller is asked every
+ * 10 ms. While a partition is degraded and there is a controller, each broker is asked as often for its metadata.
+ * Otherwise, or if nothing has changed for a minute, each is asked four times a second.
  */
 public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private static final long MS = LeaderLink.MS;
     private static final long FAST = 10 * MS;
-    private static final int QUORUM_TIMEOUT_MS = 3_000;
     /** A partition that stays degraded for this long without any change will not recover soon. */
     private static final long PATIENCE = 60_000 * MS;
 
@@ -56,7 +47,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     private final Reporter reporter;
     private final Set<String> topics;
     private final boolean internal;
-    final List<LeaderLink> links = new ArrayList<>();
+    private final List<LeaderLink> links = new ArrayList<>();
     private final LeaderView view = new LeaderView(this);
     private NetworkClient client;
     private RoundTrip roundTrip = new RoundTrip(0);
@@ -68,14 +59,13 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     private final Set<String> missingTopics = new HashSet<>();
 
-    /** When each voter was last asked and wasn't the active controller, by System.nanoTime(). */
-    private final Map<Integer, Long> followerSeenNanos = new HashMap<>();
-
     /** When the known state of each partition was last confirmed, by System.nanoTime(). */
     private final Map<TopicPartition, Long> stateSeenNanos = new HashMap<>();
 
-    /** Whether controllers are asked for the quorum's leader, not brokers. */
-    private boolean direct = true;
+    private ControllerWatch controllers;
+
+    /** The controllers may be in a separate network, or need another protocol or other credentials. */
+    private boolean areControllersHidden;
 
     private final BooleanSupplier isUnread;
     private volatile long shortestInterval = FAST;
@@ -92,16 +82,12 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
     public boolean watch() throws Exception {
         roundTrip = RoundTrip.measure(connection.clients());
-        try (Admin admin = connection.admin();
+        try (ClusterObserver observer = ClusterObserver.open(connection.clients(), ClusterObserver.Scope.ALL_NODES);
                 NetworkClient opened = LeaderLink.client(connection.client(), roundTrip)) {
             client = opened;
-            var cluster = admin.describeCluster();
-            clusterId = cluster.clusterId().get();
-            cluster.nodes().get().forEach(broker -> add(LeaderLink.Kind.BROKER, broker));
-            addControllers(admin);
-            admin.close();
+            controllers = new ControllerWatch(observer, reporter);
+            clusterId = observer.clusterId().isEmpty() ? null : observer.clusterId();
             while (!isUnread.getAsBoolean()) {
-                if (direct && areControllersUnreachable()) askBrokersInstead();
                 look();
                 if (Thread.interrupted()) {
                     return false; // an interrupt closes connections: no node is lost
@@ -125,89 +111,74 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         return List.copyOf(links).stream().mapToInt(link -> link.requests).sum();
     }
 
-    private void add(LeaderLink.Kind kind, Node node) {
-        links.add(new LeaderLink(kind, node, client, this));
-    }
+    /** Keeps one link to each broker and each voter whose address the observer knows. */
+    private void updateLinks() {
+        List<LeaderLink> voters = linksTo(LeaderLink.Kind.CONTROLLER);
+        areControllersHidden |= !voters.isEmpty() && voters.stream().allMatch(link -> link.unreachable);
 
-    private void addControllers(Admin admin) throws InterruptedException {
-        try {
-            QuorumInfo quorum = QuorumRequests.describe(admin, roundTrip.forHandshakeMs(QUORUM_TIMEOUT_MS));
-            quorum.nodes().values().forEach(this::addController);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnsupportedVersionException) {
-                direct = false; // and no broker is asked for it instead
-                reporter.say("This cluster reports no KRaft quorum, so controller elections won't be" + " shown.");
-                return;
-            }
-            if (e.getCause() instanceof ClusterAuthorizationException) {
-                throw new Cli.Exit(
-                        1,
-                        "You aren't authorized to describe the metadata quorum. Grant your principal the DESCRIBE"
-                                + " permission on the cluster.");
-            }
-            reporter.say(
-                    "Couldn't get the controllers' addresses from an active controller. The brokers will be queried"
-                            + " instead, so elections will take longer to detect.");
+        ClusterState state = controllers.state();
+        state.brokers().forEach(broker -> link(LeaderLink.Kind.BROKER, broker));
+        if (areControllersHidden) {
+            voters.forEach(this::unlink);
+        } else {
+            state.voters().stream()
+                    .filter(voter -> !voter.isEmpty())
+                    .forEach(voter -> link(LeaderLink.Kind.CONTROLLER, voter));
         }
     }
 
-    private void addController(QuorumInfo.Node controller) {
-        controller.endpoints().stream()
-                .findFirst()
-                .map(endpoint -> new Node(controller.nodeId(), endpoint.host(), endpoint.port()))
-                .ifPresent(node -> add(LeaderLink.Kind.CONTROLLER, node));
-    }
-
-    /** They may be in a separate network, or want another protocol or other credentials. */
-    private boolean areControllersUnreachable() {
-        return links.stream()
-                .filter(link -> link.kind == LeaderLink.Kind.CONTROLLER)
-                .allMatch(link -> link.unreachable);
-    }
-
-    /** A broker forwards the request, but answers later. */
-    private void askBrokersInstead() {
-        direct = false;
-        for (LeaderLink link : List.copyOf(links)) {
-            if (link.kind == LeaderLink.Kind.BROKER) {
-                add(LeaderLink.Kind.BY_BROKER, link.node);
-            } else {
-                link.end();
-                links.remove(link);
-            }
+    private void link(LeaderLink.Kind kind, Node node) {
+        Optional<LeaderLink> known = linksTo(kind).stream()
+                .filter(link -> link.node.id() == node.id())
+                .findAny();
+        if (known.filter(link ->
+                        link.node.port() == node.port() && link.node.host().equals(node.host()))
+                .isEmpty()) {
+            known.ifPresent(this::unlink);
+            links.add(new LeaderLink(kind, node, client, this));
         }
+    }
+
+    private void unlink(LeaderLink link) {
+        link.end();
+        links.remove(link);
+    }
+
+    private List<LeaderLink> linksTo(LeaderLink.Kind kind) {
+        return links.stream().filter(link -> link.kind == kind).toList();
     }
 
     /** Sends the requests that are due, then waits for an answer, a closed connection, or the next due request. */
-    private void look() {
+    private void look() throws InterruptedException {
         long now = AwakeClock.nanoTime();
-        long wake = now + LeaderLink.CALM;
-        boolean patient = now - view.changedAt() < PATIENCE;
-        boolean askForController = isLeaderless(now);
+        boolean patient = Math.min(now - view.changedAt(), now - controllers.changedNanos()) < PATIENCE;
+        long controllerInterval = Math.max(shortestInterval, patient && mayElect(now) ? FAST : LeaderLink.CALM);
+        controllers.look(controllerInterval);
+        updateLinks();
+
         // Without a controller, metadata does not change.
-        boolean askForPartitions = view.isDegraded(liveBrokers()) && (view.controller() >= 0 || !direct);
+        boolean askForPartitions =
+                view.isDegraded(liveBrokers()) && !controllers.state().status().isLeaderless();
+        long brokerInterval = Math.max(shortestInterval, patient && askForPartitions ? FAST : LeaderLink.CALM);
+        brokerInterval = Math.max(brokerInterval, partitionsPerResponse * INTERVAL_PER_PARTITION_NANOS);
+
+        long wake = now + Math.min(controllerInterval, LeaderLink.CALM);
         for (LeaderLink link : links) {
-            boolean fast = link.kind == LeaderLink.Kind.BROKER ? askForPartitions : askForController;
-            long interval = Math.max(shortestInterval, patient && fast ? FAST : LeaderLink.CALM);
-            if (link.kind == LeaderLink.Kind.BROKER) {
-                interval = Math.max(interval, partitionsPerResponse * INTERVAL_PER_PARTITION_NANOS);
-            }
-            wake = Math.min(wake, link.tick(now, interval));
+            wake = Math.min(
+                    wake, link.tick(now, link.kind == LeaderLink.Kind.BROKER ? brokerInterval : controllerInterval));
         }
         client.poll(Math.max(1, (wake - now) / MS), System.currentTimeMillis());
     }
 
-    /** Returns whether the quorum has no leader, or its leader is late; and enough voters are left to elect one. */
-    private boolean isLeaderless(long now) {
-        List<LeaderLink> voters = links.stream()
-                .filter(link -> link.kind == LeaderLink.Kind.CONTROLLER)
-                .toList();
-        boolean lateAnswer = voters.stream()
-                .filter(voter -> voter.node.id() == view.controller())
-                .anyMatch(voter -> voter.pending && now - voter.askedAt > LeaderLink.DOUBT);
+    /** This decides only how often to ask. It is true if the leader is in doubt, and enough voters respond. */
+    private boolean mayElect(long now) {
+        List<LeaderLink> voters = linksTo(LeaderLink.Kind.CONTROLLER);
+        boolean isLeaderLate = voters.stream()
+                .filter(voter -> voter.node.id() == controllers.controller())
+                .anyMatch(voter -> !voter.live || (voter.pending && now - voter.askedAt > LeaderLink.DOUBT));
         long live = voters.stream().filter(voter -> voter.live).count();
-        boolean electable = voters.isEmpty() || live * 2 > voters.size();
-        return electable && (view.controller() < 0 || lateAnswer);
+        boolean isElectable = voters.isEmpty() || live * 2 > voters.size();
+        return isElectable && (isLeaderLate || controllers.isInDoubt());
     }
 
     private Set<Integer> liveBrokers() {
@@ -243,7 +214,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
                 reporter.say("Another cluster responds on the port of node %d, so that node is ignored.", id);
             }
         } else if (!takenPorts.contains(id)) {
-            see(link, ((DescribeQuorumResponse) response).data());
+            controllers.add(link, (DescribeQuorumResponse) response);
         }
     }
 
@@ -258,44 +229,14 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void lost(LeaderLink link) {
-        if (link.kind == LeaderLink.Kind.CONTROLLER && link.node.id() == view.controller()) view.seeNoController();
+        if (link.node.id() == controllers.controller()) {
+            controllers.suspect();
+        }
     }
 
     @Override
     public void found(LeaderLink link) {
         if (link.kind == LeaderLink.Kind.CONTROLLER) reporter.emit("voter-back", "node", link.node.id());
-    }
-
-    void see(LeaderLink link, DescribeQuorumResponseData answer) {
-        boolean byBroker = link.kind == LeaderLink.Kind.BY_BROKER;
-        Optional<DescribeQuorumResponseData.PartitionData> leading = answer.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .limit(answer.errorCode() == 0 ? 1 : 0)
-                .filter(quorum -> quorum.errorCode() == 0 && quorum.leaderId() >= 0)
-                .filter(quorum -> byBroker || quorum.leaderId() == link.node.id())
-                .findFirst();
-        link.named = leading.map(quorum -> quorum.leaderId()).orElse(-1);
-        if (leading.isPresent()) {
-            view.seeController(leading.get().leaderId(), leading.get().leaderEpoch(), link.asked());
-            return;
-        }
-        if (!byBroker) {
-            followerSeenNanos.put(link.node.id(), link.askedNanos);
-        }
-
-        boolean resigned = byBroker ? nobodyNames(view.controller()) : link.node.id() == view.controller();
-        if (resigned) view.seeNoController();
-    }
-
-    /**
-     * Returns whether no broker names the controller any more: a late or isolated broker does not overrule another one
-     * that still reports it.
-     */
-    private boolean nobodyNames(int controller) {
-        long now = AwakeClock.nanoTime();
-        return links.stream()
-                .filter(link -> link.kind == LeaderLink.Kind.BY_BROKER && link.live)
-                .noneMatch(link -> link.named == controller && !link.isSilent(now));
     }
 
     private void see(LeaderLink link, MetadataResponse metadata) {
@@ -325,15 +266,8 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
     }
 
     @Override
-    public void controller(int node, int epoch, Instant at) {
-        reporter.emit(new ControllerEvent(node, (long) epoch, at, clusterId, msSince(followerSeenNanos.remove(node))));
-        String none = "no active controller" + (epoch < 0 ? "" : " after epoch " + epoch);
-        print(node < 0 ? none : "controller " + node + " epoch " + epoch);
-    }
-
-    @Override
     public void leader(TopicPartition partition, LeaderView.Leader leader) {
-        Long unseenMs = msSince(stateSeenNanos.get(partition));
+        Long unseenMs = LeaderLink.msSince(stateSeenNanos.get(partition));
         reporter.emit(new LeaderEvent(
                 partition.topic(),
                 partition.partition(),
@@ -347,10 +281,6 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
         String leaderEpoch = leader.epoch() < 0 ? "unknown" : String.valueOf(leader.epoch());
         print(Cli.printable(partition) + " leader " + node + " epoch " + leaderEpoch + " ISR " + isr);
-    }
-
-    private static Long msSince(Long nanos) {
-        return nanos == null ? null : Math.ceilDiv(System.nanoTime() - nanos, MS);
     }
 
     private void print(String change) {

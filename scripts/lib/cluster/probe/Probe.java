@@ -116,14 +116,10 @@ public class Probe {
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
                 clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));
-        Future<List<ProbeAnswer>> quorum = clients.ask("metadata quorum", metadata::describeQuorum);
+        Future<List<ProbeAnswer>> quorum = clients.ask("metadata quorum", _ -> metadata.describeQuorum());
         List<ProbeAnswer> answers = new ArrayList<>(cluster.get());
         requireDescribed(answers.get(0));
         ProbeAnswer ofQuorum = quorum.get().get(0);
-        // This principal may not describe the quorum, or the cluster uses ZooKeeper.
-        if (ofQuorum.failedWith("AuthorizationException") || ofQuorum.failedWith("UnsupportedVersionException")) {
-            metadata.hasController = true;
-        }
         answers.add(metadata.withReplicas(topics.get().get(0)));
         answers.add(ofQuorum);
         try {

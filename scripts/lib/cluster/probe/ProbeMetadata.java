@@ -7,19 +7,25 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
-import scripts.lib.core.connection.QuorumRequests;
 import scripts.lib.core.connection.RoundTrip;
+import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;
+import scripts.lib.core.kafka.QuorumStatus;
+import scripts.lib.core.observer.ClusterObserver;
 
 /** What the cluster's metadata says, and how much of it cannot be true. */
 final class ProbeMetadata {
     static final String GROUPS = "__consumer_offsets";
     static final String TRANSACTIONS = "__transaction_state";
     private static final int MOST_TOPICS = 500;
+    private static final int QUORUM_WITHIN_MS = 3_000;
     private static final int ALIVE_WITHIN_MS = 1_000;
 
     /** A broker, and one of a topic's partitions that it leads. */
@@ -93,18 +99,28 @@ final class ProbeMetadata {
                 Math.min(names.size(), MOST_TOPICS), names.size(), inSync.size(), replicas, dead, !hasController));
     }
 
-    /**
-     * Describes the quorum. A leader counts only while a majority of the voters fetches from it, by its own clock: the
-     * last survivor still reports itself as leader for some seconds.
-     */
-    ProbeDetail describeQuorum(Admin admin) throws Exception {
-        int patience = (int) Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(3_000));
-        QuorumInfo quorum = QuorumRequests.describe(admin, patience);
-        int voters = quorum.voters().size();
-        long followers = QuorumSample.ofVoters(quorum).followers().size();
-        hasController = QuorumSample.ofVoters(quorum).isFollowed();
-        if (!hasController) throw new LeaderNotAvailableException("no majority follows node " + quorum.leaderId());
-        return new ProbeDetail.Quorum(quorum.leaderId(), quorum.leaderEpoch(), followers, voters);
+    /** Waits briefly for an active controller. If the quorum is withheld, the other checks assume that there is one. */
+    ProbeDetail describeQuorum() throws Exception {
+        Duration patience = Duration.ofMillis(Math.min(timeout.toMillis(), roundTrip.forHandshakeMs(QUORUM_WITHIN_MS)));
+        try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
+            ClusterState state = observer.await(ClusterState::isConclusive, patience);
+            hasController = !state.status().isLeaderless()
+                    && state.status() != QuorumStatus.UNKNOWN
+                    && state.status() != QuorumStatus.FAILED;
+            QuorumSample quorum = switch (state.status()) {
+                case ACTIVE -> state.sample().orElseThrow();
+                case DENIED -> throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
+                case UNSUPPORTED -> throw new UnsupportedVersionException("The server doesn't describe a quorum.");
+                case FAILED -> throw observer.quorumError;
+                case NOT_SHOWN, NO_LEADER, LOST, UNKNOWN ->
+                    throw new TimeoutException("no active controller responded");
+            };
+            return new ProbeDetail.Quorum(
+                    quorum.leader(),
+                    quorum.epoch(),
+                    quorum.followers().size(),
+                    quorum.voters().size());
+        }
     }
 
     // ---- Topics ----

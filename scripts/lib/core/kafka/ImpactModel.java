@@ -4,8 +4,7 @@ import java.util.*;
 import java.util.stream.Stream;
 
 /**
- * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes. The
- * forecasts of health and kill-node both use this model.
+ * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes.
  *
  * @param controller the active controller's ID, {@link #NONE} or {@link #ZOOKEEPER}
  * @param caughtUpVoters the voters that have the latest metadata. A voter that lags can't help to commit anything.
@@ -80,11 +79,18 @@ public record ImpactModel(
                 voters, caughtUpVoters, controller, union(downVoters, nodes), union(downBrokers, nodes), links);
     }
 
+    public ImpactModel withDownBrokers(Collection<Integer> brokers) {
+        return new ImpactModel(voters, caughtUpVoters, controller, downVoters, brokers, links);
+    }
+
+    public ImpactModel withLinks(LinkFaults faults) {
+        return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, faults);
+    }
+
     /** Returns the worst case, in which every request on a slow link times out. */
     public ImpactModel withSlowLinksCut() {
-        LinkFaults worstCase =
-                new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch);
-        return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
+        return withLinks(
+                new LinkFaults(union(links.cut, links.slow), Set.of(), links.unfitForControl, links.unfitForFetch));
     }
 
     public boolean hasQuorum() {

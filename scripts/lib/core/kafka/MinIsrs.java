@@ -72,22 +72,8 @@ public record MinIsrs(
         }
     }
 
-    /**
-     * Returns the values for a forecast, in which any of these brokers may become a leader. Unless a topic has its
-     * own value, each leader applies its own default, which even overrides a cluster-wide dynamic value.
-     */
-    public MinIsrs withHighestDefault(Admin admin, Collection<Integer> brokerIds)
-            throws ExecutionException, InterruptedException {
-        if (inherited.isEmpty() || brokerIds.isEmpty()) {
-            return this;
-        }
-
-        var brokers = brokerIds.stream().map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)));
-        int highest = admin.describeConfigs(brokers.toList()).all().get().values().stream()
-                .flatMapToInt(settings -> valueIn(settings.get(NAME)).stream())
-                .max()
-                .orElse(0);
-
+    /** Raises the topics that have no value of their own to a broker's default. */
+    public MinIsrs withDefault(int highest) {
         Map<String, Integer> raised = new HashMap<>(byTopic);
         inherited.forEach(topic -> raised.put(topic, Math.max(highest, byTopic.get(topic))));
         return new MinIsrs(raised, inherited, unreported, failures, policies);

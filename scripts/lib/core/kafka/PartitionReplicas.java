@@ -85,9 +85,9 @@ public record PartitionReplicas(
         return withoutAdding(replicas).size();
     }
 
-    /** Returns how many of the replicas that {@link #replicationFactor} counts are in the ISR. */
-    public int inSyncCount() {
-        return withoutAdding(isr).size();
+    /** Returns how many of the replicas that {@link #replicationFactor} counts are alive and in the ISR. */
+    public int inSyncCount(Set<Integer> downBrokers) {
+        return withoutAdding(liveIsr(downBrokers)).size();
     }
 
     private List<Integer> withoutAdding(List<Integer> ids) {
@@ -143,14 +143,24 @@ public record PartitionReplicas(
                 && after.downBrokers().containsAll(current);
     }
 
-    /** Returns true if the partition has a leader once the cluster has reacted to its faults. */
-    public boolean isOnlineIn(ImpactModel cluster) {
-        return cluster.inSyncReplicas(leader, isr, replicas) > 0;
+    /** Returns the state once the cluster has reacted to its faults. Any state that allows writes counts as healthy. */
+    public PartitionState stateIn(ImpactModel cluster) {
+        int inSync = cluster.inSyncReplicas(leader, isr, replicas);
+        if (inSync == 0) {
+            return PartitionState.NO_LEADER;
+        }
+        return inSync < minIsr ? PartitionState.UNDER_MIN_ISR : PartitionState.HEALTHY;
     }
 
     /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
     public boolean isWritableIn(ImpactModel cluster) {
-        return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
+        return !stateIn(cluster).blocksWrites();
+    }
+
+    /** Returns the partition as it will be if these brokers leave its ISR. */
+    public PartitionReplicas withoutInSync(Set<Integer> brokers) {
+        return new PartitionReplicas(
+                partition, leader, liveIsr(brokers), replicas, eligibleLeaders, minIsr, adding, removing);
     }
 
     /**

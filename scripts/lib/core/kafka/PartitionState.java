@@ -18,6 +18,14 @@ public enum PartitionState {
         return this == NO_LEADER || this == UNDER_MIN_ISR;
     }
 
+    public boolean isWorseThan(PartitionState other) {
+        return compareTo(other) < 0;
+    }
+
+    public PartitionState orWorse(PartitionState other) {
+        return isWorseThan(other) ? this : other;
+    }
+
     /** Returns the name used in the table, such as "no leader". */
     public String label() {
         return toString().replace('-', ' ').replace("isr", "ISR");

@@ -59,19 +59,6 @@ public record QuorumSample(
         return new QuorumSample(log.leaderId(), log.leaderEpoch(), log.highWatermark(), voters, observers, endpoints);
     }
 
-    /** Converts an admin client's result, but leaves out the observers and the endpoints. */
-    public static QuorumSample ofVoters(QuorumInfo quorum) {
-        var voters = quorum.voters().stream()
-                .map(state -> new Replica(
-                        state.replicaId(),
-                        state.replicaDirectoryId(),
-                        state.logEndOffset(),
-                        state.lastFetchTimestamp().orElse(NEVER),
-                        state.lastCaughtUpTimestamp().orElse(NEVER)));
-        return new QuorumSample(
-                quorum.leaderId(), quorum.leaderEpoch(), quorum.highWatermark(), voters.toList(), List.of(), List.of());
-    }
-
     /** The last surviving node remains the leader for several seconds, so a leader's ID alone proves nothing. */
     public boolean isFollowed() {
         return leader >= 0 && followers().size() * 2 > voters.size();
@@ -84,6 +71,15 @@ public record QuorumSample(
 
     public List<Integer> voterIds() {
         return voters.stream().map(Replica::id).sorted().toList();
+    }
+
+    /** The leader keeps listing an observer for minutes after its last fetch. */
+    public Set<Integer> observerIds() {
+        return idsOf(observers.stream());
+    }
+
+    public boolean isFetching(int node) {
+        return isRecent(replica(node).lastFetchMs);
     }
 
     /** Returns the leader and the voters that have recently fetched from it. */

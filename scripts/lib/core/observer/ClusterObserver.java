@@ -72,6 +72,7 @@ public final class ClusterObserver implements AutoCloseable {
     private Scope scope;
     private Route quorumRoute;
     private long quorumAskedMs;
+    private long routedEpoch = -1;
     private long votersAskedMs = -DETOUR_MS;
 
     private enum Purpose {
@@ -171,8 +172,29 @@ public final class ClusterObserver implements AutoCloseable {
         return poll(judge(), waitMs);
     }
 
+    /** Asks every node at once, because the caller has a reason of its own to doubt the active controller. */
+    public void askAll() {
+        ask(judge(), true);
+        round.clear();
+    }
+
+    /** Adds a description of the quorum that the caller has requested itself, at a time on the {@link AwakeClock}. */
+    public void add(QuorumSample sample, long askedNanos) {
+        seen.onQuorumDescribed(sample, TimeUnit.NANOSECONDS.toMillis(askedNanos - startNanos), nowMs());
+    }
+
     private ClusterState poll(ClusterState state, long waitMs) throws InterruptedException {
-        boolean isLate = state.unansweredMs() > LATE_MS || state.status().isLeaderless();
+        ask(state, state.unansweredMs() > LATE_MS || state.status().isLeaderless());
+        try {
+            CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new)).get(waitMs, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
+            // The judge sees which requests have no response.
+        }
+        round.clear();
+        return judge();
+    }
+
+    private void ask(ClusterState state, boolean isLate) {
         if (isLate && scope == Scope.QUORUM) {
             scope = Scope.ALL_NODES;
         }
@@ -193,14 +215,6 @@ public final class ClusterObserver implements AutoCloseable {
                     .forEach(node ->
                             start(Route.toBroker(Purpose.BOOTSTRAP, node), this::bootstrapAgain, port -> () -> {}));
         }
-
-        try {
-            CompletableFuture.allOf(round.toArray(CompletableFuture<?>[]::new)).get(waitMs, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | java.util.concurrent.TimeoutException e) {
-            // The judge sees which requests have no response.
-        }
-        round.clear();
-        return judge();
     }
 
     public String clusterId() {
@@ -294,10 +308,18 @@ public final class ClusterObserver implements AutoCloseable {
                 .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                 .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                 .toList();
+        state.activeQuorum().filter(any -> seen.followsNewCluster).ifPresent(quorum -> spareBrokers(quorum, brokers));
+
+        // While a leader is silent, every broker would forward the request to it, until another has been elected.
+        boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
+                && state.sample()
+                        .filter(quorum -> quorum.leader() == quorumRoute.id)
+                        .isPresent();
         boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
         boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-        boolean hasFailed =
-                state.portOf(quorumRoute.id).hasFailed() || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
+        boolean hasFailed = !isSilentLeader
+                && (state.portOf(quorumRoute.id).hasFailed()
+                        || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
         if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
             quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
             quorumAskedMs = nowMs();
@@ -313,6 +335,24 @@ public final class ClusterObserver implements AutoCloseable {
             state.voters().stream()
                     .filter(voter -> !voter.isEmpty())
                     .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
+        }
+    }
+
+    /**
+     * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
+     * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
+     */
+    private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
+        if (quorum.epoch() != routedEpoch
+                && !quorumRoute.isController
+                && !brokers.isEmpty()
+                && lineOf(quorumRoute).isFree()) {
+            routedEpoch = quorum.epoch();
+            Route preferred = brokers.stream()
+                    .filter(route -> route.id == quorum.leader())
+                    .findAny()
+                    .orElse(brokers.getFirst());
+            quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
         }
     }
 

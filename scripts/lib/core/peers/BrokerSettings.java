@@ -34,7 +34,7 @@ public record BrokerSettings(Map<String, String> values, Set<String> clusterWide
     public record Need(String listener, String protocol, String mechanism) {}
 
     /** A broker may withhold the value of a setting, so one that has been set is then kept with an empty value. */
-    public static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
+    static BrokerSettings of(List<DescribeConfigsResponseData.DescribeConfigsResult> results) {
         Map<String, String> values = new HashMap<>();
         Set<String> clusterWide = new HashSet<>();
         for (var result : results) {

@@ -48,6 +48,18 @@ public record Peers(
         return settings.getOrDefault(node, BrokerSettings.UNKNOWN);
     }
 
+    /**
+     * Any running broker may become a leader. Unless a topic has its own min ISR, each leader applies its own default,
+     * which even overrides a cluster-wide dynamic value. The result is 0 if no default is known.
+     */
+    public int highestMinIsr() {
+        return settings.values().stream()
+                .map(own -> own.values().getOrDefault("min.insync.replicas", ""))
+                .filter(value -> value.matches("\\d{1,9}"))
+                .mapToInt(Integer::parseInt)
+                .reduce(0, Math::max);
+    }
+
     private boolean isStatic(BrokerSettings own) {
         return !isDynamic && !own.staticVoters().isEmpty();
     }
@@ -96,11 +108,15 @@ public record Peers(
         return own.hasListener(need.listener()) ? whyNotOffered(need, peer) : Optional.empty();
     }
 
-    /** In a static quorum, the names of the listeners needn't match. */
+    /**
+     * A broker of a static quorum needs only the voters' addresses. The voters themselves exchange their listeners by
+     * name, and since Kafka 4.1, one exits during an election if its name is missing.
+     */
     private Optional<String> whyNotAsController(int node, int peer) {
         BrokerSettings own = settingsOf(node);
         BrokerSettings.Need need = own.needForControllers();
-        boolean isComparable = !isStatic(own) || settingsOf(peer).hasListener(need.listener());
+        boolean isComparable =
+                !isStatic(own) || voters.contains(node) || settingsOf(peer).hasListener(need.listener());
         return isComparable && !need.listener().isEmpty() ? whyNotOffered(need, peer) : Optional.empty();
     }
 

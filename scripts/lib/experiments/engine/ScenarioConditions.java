@@ -119,8 +119,7 @@ final class ScenarioConditions {
     }
 
     private void awaitUnderReplicated(LabJournal.Since since) throws Exception {
-        Met met = awaitSnapshot(
-                "under-replicated", since, now -> now.alive() && now.total().underReplicated() > 0);
+        Met met = awaitSnapshot("under-replicated", since, Until.UNDER_REPLICATED::endsWait);
         journal.waited(
                 met.since,
                 "seen.under-replicated",

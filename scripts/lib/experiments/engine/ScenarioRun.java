@@ -293,7 +293,9 @@ public final class ScenarioRun implements FaultSite {
     }
 
     private void reportForecast(List<Effect> effects) {
+        // The run goes on to test whether the other replicas work.
         Stream<String> sentences = effects.stream()
+                .filter(effect -> !effect.key().equals(Effect.ASSUMPTION))
                 .map(effect -> journal.text(
                         "foreseen." + effect.key(), effect.arguments().toArray()));
         journal.say("foreseen.all", sentences.collect(Collectors.joining(" ")));

@@ -32,7 +32,7 @@ final class Slowdowns {
     void sampleIsr() {
         Snapshot now = watch.latest();
         if (now != null && now.alive()) {
-            inSyncSamples.add(now.total().inSync());
+            inSyncSamples.add(now.listed().inSync());
         }
     }
 

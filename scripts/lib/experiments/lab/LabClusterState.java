@@ -49,7 +49,6 @@ final class LabClusterState {
         }
         colorsByLabel.put(labelPattern(messages.text("screen.up", "", 0), ""), GREEN);
         colorsByLabel.put(labelPattern(messages.text("screen.controller", 0, 0), NUMBER_REGEX), GREEN);
-        colorsByLabel.put(labelPattern(messages.text("screen.frozen", ""), ""), YELLOW);
 
         String[] replicaSegments = messages.text("screen.isr", 0, 0, 0, 0, 0).split(Pattern.quote(SEPARATOR));
         String underReplicated = replicaSegments[1];
@@ -144,12 +143,11 @@ final class LabClusterState {
     private String describeReplicas() {
         var total = snapshot.total();
         int offline = total.partitions() - total.online();
-        String counts = messages.text(
+        return messages.text(
                 "screen.isr", total.inSync(), total.replicas(), total.underReplicated(), offline, total.partitions());
-        return snapshot.alive() ? counts : messages.text("screen.frozen", counts);
     }
 
-    /** Colors the labels in a line. Failures are red, and stale data and under-replication are yellow. */
+    /** Colors the labels in a line. Failures are red, and under-replication is yellow. */
     String colorize(String line) {
         return Arrays.stream(line.split(AFTER_SEPARATOR_REGEX))
                 .map(this::colorizeSegment)

@@ -39,7 +39,7 @@ import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.steps.killnode.Access;
 import scripts.lib.steps.killnode.Injector;
 import scripts.lib.steps.killnode.NodeRuntime;
-import scripts.lib.steps.killnode.Predictor;
+import scripts.lib.steps.killnode.Planner;
 import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.steps.killnode.Target;
 
@@ -177,8 +177,10 @@ public final class MatrixCluster {
             requireTopicDeletion();
         }
 
-        List<Target> nodes = runtime.nodes();
-        List<Target> gone = Predictor.findGone(common.clients(), nodes);
+        List<Target> nodes = runtime.nodes().stream()
+                .filter(node -> !node.roles().equals(Target.OBSERVER))
+                .toList();
+        List<Target> gone = Planner.findGone(common.clients(), nodes);
         for (Target node : nodes) {
             if (gone.contains(node)) {
                 String state = node.state() == Target.State.UNKNOWN ? " isn't responding" : " is " + node.state();

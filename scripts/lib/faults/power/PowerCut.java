@@ -91,10 +91,10 @@ public final class PowerCut {
         var fault = new FaultRequest(InputParser.expandStdin(nodesOrRoles()), FaultRequest.Mode.KILL, options.force);
         control = new NodeControl(new Access(RuntimeKind.EMBEDDED, cluster.dataDir, null, null), session);
         if (options.dryRun) {
-            Plan plan = control.injector().plan(fault);
+            Plan plan = control.injector().preview(fault);
             preview(plan.nodes(), policies);
-            plan.describeDryRun().forEach(session::say);
             session.emit(ForecastEvent.of("power-off", plan));
+            plan.endDryRun(session::say);
             return List.of();
         }
 

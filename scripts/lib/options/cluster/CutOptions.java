@@ -33,7 +33,10 @@ public final class CutOptions {
             description = "Simulate a torn write by leaving part of the first discarded batch on disk.")
     boolean torn;
 
-    @Option(names = "--dry-run", description = "Show what would happen, but don't cut the power.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show what would happen, but don't cut the power. The exit code is 12 if the cut would be refused.")
     boolean dryRun;
 
     @Option(names = "--force", description = "Proceed even if the quorum would be lost or partitions would go offline.")

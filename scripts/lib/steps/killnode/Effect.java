@@ -1,20 +1,24 @@
 package scripts.lib.steps.killnode;
 
 import java.util.List;
-import org.apache.kafka.common.TopicPartition;
-import scripts.lib.core.kafka.PartitionState;
 
 /** A predicted effect. The key and the arguments allow a caller to translate the sentence. */
-public record Effect(Risk risk, String sentence, String key, List<?> arguments, List<StoppedPartition> stopped) {
+public record Effect(Risk risk, String sentence, String key, List<?> arguments) {
+    /** The key of the sentence that says what only health would check. */
+    public static final String ASSUMPTION = "assumption";
+
     static final String QUORUM_DENIED = "The quorum is unknown, because the principal needs DESCRIBE on the cluster.";
 
-    public Effect(Risk risk, String sentence, String key, List<?> arguments) {
-        this(risk, sentence, key, arguments, List.of());
+    static Effect note(String key, String sentence, Object... arguments) {
+        return new Effect(Risk.NONE, sentence, key, List.of(arguments));
+    }
+
+    static Effect harm(String key, String sentence, Object... arguments) {
+        return new Effect(Risk.HARM, sentence, key, List.of(arguments));
     }
 
     static Effect unknown(String reason) {
-        String sentence = "The impact on partitions is unknown (" + reason + ").";
-        return new Effect(Risk.HARM, sentence, "unknown", List.of(reason));
+        return harm("unknown", "The impact on partitions is unknown (" + reason + ").", reason);
     }
 
     boolean isHarmful() {
@@ -24,9 +28,6 @@ public record Effect(Risk risk, String sentence, String key, List<?> arguments, 
     boolean stopsWrites() {
         return risk == Risk.OFFLINE || risk == Risk.UNDER_MIN_ISR;
     }
-
-    /** A partition that the fault would put into a state that blocks writes. */
-    public record StoppedPartition(TopicPartition partition, PartitionState state) {}
 
     public enum Risk {
         NONE,

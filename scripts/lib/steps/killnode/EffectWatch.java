@@ -73,19 +73,17 @@ final class EffectWatch implements AutoCloseable {
 
         QuorumSample earlier = before.activeQuorum().orElse(null);
         QuorumSample later = now.activeQuorum().orElse(null);
-        if (earlier == null || !earlier.followers().contains(node)) {
+        if (earlier == null || !earlier.isFetching(node)) {
             return false;
         } else if (later == null) {
             // A lost quorum speaks only for a node that is out of reach, and without which there is no majority.
-            boolean isNeeded =
-                    (earlier.followers().size() - 1) * 2 <= earlier.voters().size();
+            boolean isNeeded = earlier.followers().contains(node)
+                    && (earlier.followers().size() - 1) * 2 <= earlier.voters().size();
             return now.status().isLeaderless() && !hasResponded && isNeeded;
         }
 
         // A new leader hasn't heard from any follower yet, so an election says nothing about those.
-        return later.epoch() > earlier.epoch()
-                ? earlier.leader() == node
-                : !later.followers().contains(node);
+        return later.epoch() > earlier.epoch() ? earlier.leader() == node : !later.isFetching(node);
     }
 
     private static boolean isUnfenced(int node, ClusterState state) {

@@ -21,13 +21,16 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.connection.NodeClient;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.observer.ClusterObserver;
 import scripts.lib.core.util.ExitCodes.Exit;
 
-/** Any cluster that the user's own commands control. Its nodes are its brokers and the voters of its quorum. */
+/** Any cluster that the user's own commands control. Its nodes are those that its brokers and its quorum list. */
 record External(Clients clients, String killCommand, String startCommand) implements NodeRuntime {
+    private static final int CONTROLLER_TIMEOUT_MS = 3_000;
     private static final int MAX_QUOTED_CHARACTERS = 500;
 
     /** Matches an IP address, or a host name that doesn't start with a dot or a hyphen. */
@@ -41,10 +44,28 @@ record External(Clients clients, String killCommand, String startCommand) implem
 
     @Override
     public Instant restore(Target node) throws Exception {
+        requireRestorable(node);
+        return run(filled(startCommand, node, "start"), clients.timeout());
+    }
+
+    @Override
+    public void requireRestorable(Target node) {
         if (startCommand == null) {
             throw new Exit(USAGE, "To start a node, specify --start-command.");
         }
-        return run(filled(startCommand, node, "start"), clients.timeout());
+        filled(startCommand, node, "start");
+    }
+
+    @Override
+    public void requirePossible(Target node, FaultRequest fault) {
+        if (killCommand != null) {
+            filled(killCommand, node, fault.mode().toString());
+        }
+    }
+
+    @Override
+    public boolean canAct() {
+        return killCommand != null || startCommand != null;
     }
 
     @Override
@@ -63,7 +84,41 @@ record External(Clients clients, String killCommand, String startCommand) implem
         for (Node broker : brokers) {
             nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
         }
+
+        // Only a dynamic quorum can have a controller without a vote. Otherwise, a silent observer is a former broker.
+        List<Integer> observers = state.sample().stream()
+                .flatMap(quorum ->
+                        quorum.observerIds().stream().filter(id -> quorum.isDynamic() || quorum.isFetching(id)))
+                .filter(id -> !nodes.containsKey(id))
+                .toList();
+        List<Node> controllers = observers.isEmpty() ? List.of() : listControllers(state);
+        for (int id : observers) {
+            Node address = controllers.stream()
+                    .filter(node -> node.id() == id)
+                    .findAny()
+                    .orElse(new Node(id, "", -1));
+            nodes.put(id, target(address, Target.OBSERVER));
+        }
         return List.copyOf(nodes.values());
+    }
+
+    /** Only a controller knows the address of one without a vote. Its port may be hidden, or need other settings. */
+    private List<Node> listControllers(ClusterState state) throws InterruptedException {
+        int leaderId = state.sample().orElseThrow().leader();
+        Optional<Node> leader = state.voters().stream()
+                .filter(voter -> voter.id() == leaderId && !voter.isEmpty())
+                .findAny();
+        if (leader.isEmpty() || !(killCommand + startCommand).contains("{host}")) {
+            return List.of();
+        }
+
+        boolean isPlain = Endpoint.respondsInPlaintext(leader.get());
+        Clients direct = isPlain ? clients.with(Map.of("security.protocol", "PLAINTEXT")) : clients;
+        try (NodeClient client = new NodeClient(direct, leader.get())) {
+            return client.describe(CONTROLLER_TIMEOUT_MS).nodes();
+        } catch (NodeClient.Failure e) {
+            return List.of();
+        }
     }
 
     @Override

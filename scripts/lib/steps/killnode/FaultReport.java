@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toCollection;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,8 @@ final class FaultReport implements Injector.Listener {
 
     /** How long the fault lasts, or null if it stays until the user restores the nodes. */
     private final Duration lasting;
+
+    private final Set<Integer> confirmedIds = new HashSet<>();
 
     FaultReport(Output output, NodeRuntime runtime, Duration lasting) {
         this.output = output;
@@ -75,6 +78,7 @@ final class FaultReport implements Injector.Listener {
             default -> mode.lastingState.toString();
         };
         if (done.isConfirmed()) {
+            confirmedIds.add(node.id());
             printResult(
                     node, isExternal && isTerminal ? "ran the kill command for" : result, plan.labels(List.of(node)));
         }
@@ -98,13 +102,27 @@ final class FaultReport implements Injector.Listener {
         output.emit("restored", new RestoredEvent(done.node().id(), done.node().name(), runtime.name(), at));
     }
 
+    /** After the fault, it is too late for the advice to check the restart first. */
     void printImpact(Injector.Injection injection) {
         if (isTerminal && !isExternal) {
-            injection.plan().effects().forEach(effect -> output.printSentence(effect.sentence()));
+            injection.plan().effects().stream()
+                    .filter(effect -> !effect.key().equals(Effect.ASSUMPTION))
+                    .forEach(effect -> output.printSentence(effect.sentence()));
         }
     }
 
-    void printResult(Target node, String participle, String subject) {
+    /** Reports the end of a fault with a duration. A node that the fault never affected wasn't restored. */
+    void sayRestored(Target node) {
+        String attempt = isExternal ? "Ran the start command for %s." : "Made sure that %s is running.";
+        output.say(confirmedIds.contains(node.id()) ? "Restored %s." : attempt, node.label());
+    }
+
+    /** Nothing shows whether a node of an external cluster was down before its start command ran. */
+    void printRestored(Target node) {
+        printResult(node, isExternal && isTerminal ? "ran the start command for" : "restored", node.label());
+    }
+
+    private void printResult(Target node, String participle, String subject) {
         String verb = Character.toUpperCase(participle.charAt(0)) + participle.substring(1);
         output.printSentence(isTerminal ? verb + " " + subject + "." : node.name() + " " + participle);
     }

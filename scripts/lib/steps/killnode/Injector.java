@@ -2,7 +2,6 @@ package scripts.lib.steps.killnode;
 
 import static java.util.stream.Collectors.joining;
 import static scripts.lib.core.util.ExitCodes.FAILED;
-import static scripts.lib.core.util.ExitCodes.REFUSED;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -45,10 +44,7 @@ public final class Injector {
     public Injection inject(FaultRequest fault, Listener listener) throws Exception {
         Plan plan = plan(fault);
         runtime.require(fault.mode());
-        if (plan.isRefused()) {
-            throw new Exit(REFUSED, "Refused to " + plan.describe() + " Use --force to proceed anyway.");
-        }
-
+        plan.requireAllowed();
         listener.beforeFault(plan);
         if (runtime.kind() == RuntimeKind.EXTERNAL) {
             return injectAndConfirm(plan, listener);
@@ -82,19 +78,27 @@ public final class Injector {
         }
     }
 
-    /** Predicts the effects of a fault without changing anything. */
-    public Plan plan(FaultRequest fault) throws Exception {
+    /** Plans a fault for a dry run. Without any command, an external cluster gets only the forecast. */
+    public Plan preview(FaultRequest fault) throws Exception {
+        Plan plan = plan(fault);
+        if (runtime.canAct()) {
+            runtime.require(fault.mode());
+        }
+        return plan;
+    }
+
+    Plan plan(FaultRequest fault) throws Exception {
         List<Target> known = runtime.nodes();
         List<Target> nodes = select(known, fault.targets());
         for (Target node : nodes) {
             runtime.requireControl(node);
-            runtime.requireReversible(node, fault);
+            runtime.requirePossible(node, fault);
             if (node.state() == Target.State.DOWN || node.state() == fault.mode().lastingState) {
                 String advice = "To restore it, run './jbang start-node " + node.id() + "'.";
                 throw new Exit(FAILED, node.name() + " is already " + node.state() + ". " + advice);
             }
         }
-        return new Predictor(clientsFor(known), known, runtime.linkFaults()).predict(fault, nodes);
+        return new Planner(clientsFor(known), known, runtime.linkFaults()).plan(fault, nodes);
     }
 
     /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */

@@ -28,7 +28,7 @@ import scripts.lib.core.util.ExitCodes.Exit;
  *
  * <p>A {@link NodeRuntime} reaches the nodes as containers, as local processes, or through the user's own commands.
  * For a container, the essential call is {@code engine.killContainerCmd(id)}, and for a process, it is
- * {@code process.signal("KILL")}. Before that, the {@link Predictor} asks Kafka whether the quorum and the partitions
+ * {@code process.signal("KILL")}. Before that, the {@link Planner} asks Kafka whether the quorum and the partitions
  * would survive.
  */
 @Command(
@@ -88,7 +88,10 @@ public class KillNodeCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Don't wait for the restored nodes.")
     boolean noWait;
 
-    @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show what would happen, but change nothing. The exit code is 12 if the fault would be refused.")
     boolean dryRun;
 
     @Option(
@@ -138,16 +141,24 @@ public class KillNodeCommand implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
+        boolean lacksStartCommand = accessOptions.access().isExternal() && accessOptions.startCommand == null;
+        if (lasting != null
+                && !restore
+                && lacksStartCommand
+                && (!dryRun || injector.runtime().canAct())) {
+            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+        }
+
         Duration effectTimeout =
                 lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
         FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
         } else if (dryRun) {
-            Plan plan = injector.plan(fault);
+            Plan plan = injector.preview(fault);
             report.nameContainers(plan.nodes());
-            plan.describeDryRun().forEach(output::say);
             output.emit("forecast", ForecastEvent.of(mode.toString(), plan));
+            plan.endDryRun(output::say);
         } else if (lasting == null) {
             Injector.Injection injection = injector.inject(fault, report);
             report.printImpact(injection);
@@ -156,17 +167,10 @@ public class KillNodeCommand implements Callable<Integer> {
             injectForAWhile(injector, fault, report);
         }
 
-        if (dryRun) {
-            output.say("Nothing was done.");
-        }
         return OK;
     }
 
     private void injectForAWhile(Injector injector, FaultRequest fault, FaultReport report) throws Exception {
-        if (injector.runtime().kind() == RuntimeKind.EXTERNAL && accessOptions.startCommand == null) {
-            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
-        }
-
         Injector.Injection injection;
         try {
             injection = injector.inject(fault, report);
@@ -178,7 +182,7 @@ public class KillNodeCommand implements Callable<Integer> {
             Thread.sleep(remainingMs);
         } finally {
             injector.restore(injector.affected(), report);
-            injector.affected().forEach(node -> output.say("Restored %s.", node.label()));
+            injector.affected().forEach(report::sayRestored);
         }
         awaitRejoining(injector, injector.affected());
         requireEffect(injection);
@@ -218,8 +222,12 @@ public class KillNodeCommand implements Callable<Integer> {
         report.nameContainers(failed);
 
         if (dryRun) {
+            if (injector.runtime().canAct()) {
+                failed.forEach(injector.runtime()::requireRestorable);
+            }
             failed.forEach(node -> output.say("Would restore %s, which is %s.", node.label(), node.state()));
             output.emit("forecast", new ForecastEvent("restore", Target.ids(failed), false, List.of(), List.of()));
+            output.say("Nothing was done.");
         } else {
             injector.restore(failed, report);
             try {
@@ -227,7 +235,7 @@ public class KillNodeCommand implements Callable<Integer> {
             } catch (InterruptedException e) {
                 throw new Exit(INTERRUPTED, "Interrupted. The nodes keep starting in the background.");
             }
-            failed.forEach(node -> report.printResult(node, "restored", node.label()));
+            failed.forEach(report::printRestored);
         }
     }
 }

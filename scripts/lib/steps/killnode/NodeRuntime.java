@@ -21,8 +21,16 @@ public interface NodeRuntime {
     /** Refuses a node that the runtime lists, but can't act on. */
     default void requireControl(Target node) {}
 
-    /** Refuses a fault that couldn't be undone. */
-    default void requireReversible(Target node, FaultRequest fault) {}
+    /** Refuses a fault that couldn't be injected into this node, or couldn't be undone. */
+    default void requirePossible(Target node, FaultRequest fault) {}
+
+    /** Refuses a node that couldn't be restored. */
+    default void requireRestorable(Target node) {}
+
+    /** Returns false if the user has given no way to reach the nodes, which is enough for a forecast. */
+    default boolean canAct() {
+        return true;
+    }
 
     /** Replaces a name that only this runtime knows with the node's ID. */
     default String translate(String word) {

@@ -93,7 +93,7 @@ final class OtherContainers extends Docker {
     }
 
     @Override
-    public void requireReversible(Target node, FaultRequest fault) {
+    public void requirePossible(Target node, FaultRequest fault) {
         JsonNode settings = inspect(node).path("HostConfig");
         boolean isPortChosen = containerOf(node).publishes(node.toNode())
                 && Container.portsOf(settings.path("PortBindings")).noneMatch(port -> port.port() == node.port());

@@ -1,24 +1,49 @@
 package scripts.lib.steps.killnode;
 
 import static java.util.stream.Collectors.joining;
+import static scripts.lib.core.util.ExitCodes.REFUSED;
 
 import java.util.List;
+import java.util.function.Consumer;
+import scripts.lib.core.forecast.Impact;
+import scripts.lib.core.kafka.ImpactModel;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
 public record Plan(
-        FaultRequest fault, List<Target> nodes, List<Effect> effects, int activeController, String clusterId) {
+        FaultRequest fault,
+        List<Target> nodes,
+        List<Effect> effects,
+        List<Impact> impacts,
+        int activeController,
+        String clusterId) {
+    static Plan unknown(FaultRequest fault, List<Target> nodes, String reason) {
+        return new Plan(fault, nodes, List.of(Effect.unknown(reason)), List.of(), ImpactModel.NONE, null);
+    }
+
     boolean isRefused() {
         return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
+    }
+
+    public void requireAllowed() {
+        if (isRefused()) {
+            throw new Exit(REFUSED, "Refused to " + describe() + " Use --force to proceed anyway.");
+        }
+    }
+
+    /** Ends a dry run with the exit code that the fault itself would have. */
+    public void endDryRun(Consumer<String> messages) {
+        messages.accept("Would " + fault.mode() + " " + labels(nodes) + ".");
+        messages.accept(impact());
+        if (isRefused()) {
+            throw new Exit(REFUSED, "This fault requires --force. Nothing was done.");
+        }
+        messages.accept("Nothing was done.");
     }
 
     /** Returns the text that follows "About to" or "Refused to". */
     public String describe() {
         return fault.mode() + " " + labels(nodes) + ". " + impact();
-    }
-
-    public List<String> describeDryRun() {
-        String action = "Would " + fault.mode() + " " + labels(nodes) + ".";
-        return isRefused() ? List.of(action, impact(), "This fault requires --force.") : List.of(action, impact());
     }
 
     private String impact() {

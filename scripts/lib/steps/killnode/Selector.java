@@ -39,7 +39,7 @@ public record Selector(Clients clients, List<Target> known) {
                 case "random" -> {
                     List<Target> running = new ArrayList<>(known);
                     running.removeAll(chosen);
-                    running.removeAll(Predictor.findGone(clients, known));
+                    running.removeAll(Planner.findGone(clients, known));
                     Collections.shuffle(running);
                     running.stream().findFirst().ifPresent(chosen::add);
                 }

@@ -10,9 +10,12 @@ import scripts.lib.core.kafka.PortState;
  * A node, as its runtime knows it.
  *
  * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
- * @param roles the value of process.roles, or an empty string if it is unknown
+ * @param roles the value of process.roles, {@link #OBSERVER}, or an empty string if it is unknown
  */
 public record Target(int id, String name, String host, int port, String roles, State state) {
+    /** A node that follows the quorum, but is neither a voter nor a listed broker, such as a new controller. */
+    public static final String OBSERVER = "observer";
+
     public static boolean areAllDown(List<Target> nodes) {
         return nodes.stream().allMatch(node -> node.state == State.DOWN);
     }
@@ -28,6 +31,10 @@ public record Target(int id, String name, String host, int port, String roles, S
     boolean isGoneIn(ClusterState cluster) {
         if (state != State.UNKNOWN) {
             return !isRunning();
+        } else if (roles.equals(OBSERVER)) {
+            return cluster.activeQuorum()
+                    .filter(quorum -> !quorum.isFetching(id))
+                    .isPresent();
         }
 
         PortState seen = cluster.portOf(id);
@@ -52,7 +59,7 @@ public record Target(int id, String name, String host, int port, String roles, S
     }
 
     boolean isBroker() {
-        return !roles.equals("controller");
+        return !roles.equals("controller") && !roles.equals(OBSERVER);
     }
 
     boolean isVoter() {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import scripts.lib.core.cli.EventSink;
 import scripts.lib.core.cli.Output;
+import scripts.lib.core.kafka.PartitionState;
 import scripts.lib.core.kafka.QuorumStatus;
 
 /** Turns each change into events. */
@@ -48,7 +49,7 @@ public class IsrEvents implements Watcher.Listener {
         }
 
         sink.emit("isr", isrFields(now));
-        reportedCounts = now.total();
+        reportedCounts = now.listed();
         countsSeen = now.watched().askedAt();
         Set<OfflineEvent> newlyOffline = offline(now);
         newlyOffline.removeAll(offline(before));
@@ -57,7 +58,7 @@ public class IsrEvents implements Watcher.Listener {
 
     @Override
     public void onSnapshot(Snapshot now) {
-        if (now.total().equals(reportedCounts)) {
+        if (now.listed().equals(reportedCounts)) {
             countsSeen = now.watched().askedAt();
         }
         if (now.quorum().isLeaderless() && now.hasRespondingBroker()) {
@@ -77,12 +78,14 @@ public class IsrEvents implements Watcher.Listener {
         var needs = Map.of(QuorumStatus.DENIED, "DESCRIBE on the cluster", QuorumStatus.UNSUPPORTED, "KRaft");
 
         ReplicaCounts total = now.total();
+        ReplicaCounts listed = now.listed();
         Map<String, Object> event = new LinkedHashMap<>();
         event.put("online", total.online());
         event.put("partitions", total.partitions());
         event.put("underReplicated", total.underReplicated());
         event.put("inSync", total.inSync());
         event.put("replicas", total.replicas());
+        event.put("listed", new ListedCounts(listed.online(), listed.underReplicated(), listed.inSync()));
         event.put("brokers", now.brokers());
         event.put("topics", topics);
         event.put("controller", now.controller());
@@ -99,10 +102,9 @@ public class IsrEvents implements Watcher.Listener {
 
     private static Set<OfflineEvent> offline(Snapshot snapshot) {
         Set<OfflineEvent> offline = new LinkedHashSet<>();
-        snapshot.watched().partitions().stream()
-                .filter(partition -> !partition.isOnline())
-                .forEach(each -> offline.add(
-                        new OfflineEvent(each.topic(), each.partition().partition())));
+        snapshot.affected().stream()
+                .filter(partition -> partition.state() == PartitionState.NO_LEADER)
+                .forEach(each -> offline.add(new OfflineEvent(each.topic(), each.partition())));
         return offline;
     }
 
@@ -111,6 +113,8 @@ public class IsrEvents implements Watcher.Listener {
     record ControllerEvent(int controller, long epoch, Long unseenMs) {}
 
     record OfflineEvent(String topic, int partition) {}
+
+    record ListedCounts(int online, int underReplicated, int inSync) {}
 
     record TopicCounts(int inSync, int online, int partitions, int replicas) {}
 }

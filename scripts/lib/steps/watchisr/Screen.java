@@ -35,10 +35,9 @@ final class Screen {
         findings.headlineText().ifPresent(this::addWrapped);
         lines.add(StateText.withoutDates(StateText.describeQuorum(now.quorum())) + " | watched " + seconds + " s");
 
-        // Frozen metadata still names dead leaders, so its count of offline partitions would mislead.
-        String offline = now.alive() ? " | offline " + total.offline() + " of " + total.partitions() : "";
-        lines.add(StateText.lastKnown(now) + "in-sync replicas " + StateText.inSync(total) + " | URP "
-                + total.underReplicated() + offline);
+        lines.add("in-sync replicas " + StateText.inSync(total) + " | URP " + total.underReplicated() + " | offline "
+                + total.offline() + " of " + total.partitions());
+        StateText.stillListed(now).ifPresent(lines::add);
         findings.notes().forEach(note -> addWrapped(note.text()));
 
         int free = height - lines.size();
@@ -47,8 +46,7 @@ final class Screen {
         room -= nodes.size();
 
         // In an incident, the partitions matter more than the topics' totals, unless those take little room.
-        boolean showsTopics =
-                findings.listed.isEmpty() || now.alive() && now.topics().size() < room / 3;
+        boolean showsTopics = findings.listed.isEmpty() || now.topics().size() < room / 3;
         List<String> topics = showsTopics ? topicTable(findings.listed.isEmpty() ? room : room / 2) : List.of();
 
         lines.addAll(partitionTable(findings.listed, width, room - topics.size()));

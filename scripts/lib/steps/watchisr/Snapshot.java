@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toMap;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +76,7 @@ public record Snapshot(
         return quorum.controller;
     }
 
-    /** Returns false if the metadata is frozen, and therefore only the last known state. */
+    /** Returns false if the quorum is lost, so that the metadata is frozen. */
     public boolean alive() {
         return quorum.status != QuorumStatus.LOST;
     }
@@ -84,18 +85,32 @@ public record Snapshot(
         return topics().values().stream().flatMap(List::stream);
     }
 
+    /** A dead broker's replicas count as missing even before Kafka has fenced it, or if it never can. */
     public ReplicaCounts total() {
-        return ReplicaCounts.of(watched.partitions());
+        return ReplicaCounts.of(watched.partitions(), downBrokers(), alive());
+    }
+
+    /** Returns the counts as the brokers last listed them, which change only when the active controller reacts. */
+    public ReplicaCounts listed() {
+        return ReplicaCounts.of(watched.partitions(), Set.of(), true);
     }
 
     public Map<String, ReplicaCounts> countsByTopic() {
+        Set<Integer> down = downBrokers();
         var byTopic = watched.partitions().stream().collect(groupingBy(partition -> partition.topic()));
         Map<String, ReplicaCounts> counts = new TreeMap<>();
-        topics().keySet().forEach(name -> counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()))));
+        topics().keySet()
+                .forEach(name ->
+                        counts.put(name, ReplicaCounts.of(byTopic.getOrDefault(name, List.of()), down, alive())));
         return counts;
     }
 
-    /** Returns the unhealthy partitions, worst first. Unlike the counts, this doesn't wait for any fencing. */
+    /** Returns true if a broker is down, and the controller may still be about to remove it from the metadata. */
+    boolean isAwaitingFencing() {
+        return alive() && !Collections.disjoint(downBrokers(), brokers);
+    }
+
+    /** Returns the unhealthy partitions, worst first. */
     public List<AffectedPartition> affected() {
         return AffectedPartition.worstFirst(watched.partitions(), downBrokers(), alive());
     }
@@ -248,6 +263,7 @@ public record Snapshot(
                 && nodes.equals(other.nodes)
                 && controllers.equals(other.controllers)
                 && countsByTopic().equals(other.countsByTopic())
+                && listed().equals(other.listed())
                 && reassigned().size() == other.reassigned().size()
                 && isUnderstood() == other.isUnderstood()
                 && nodeProblems().equals(other.nodeProblems())

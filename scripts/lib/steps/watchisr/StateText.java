@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import scripts.lib.core.cli.Output;
@@ -31,6 +32,7 @@ final class StateText {
 
         List<String> parts = describeCluster(now);
         parts.add("in-sync replicas " + inSync(now.total()) + " (" + worst + ")");
+        stillListed(now).ifPresent(parts::add);
         return parts;
     }
 
@@ -47,8 +49,8 @@ final class StateText {
         }
 
         ReplicaCounts total = now.total();
-        parts.add(lastKnown(now) + "brokers " + commas(now.brokers()));
-        parts.add(lastKnown(now) + "online " + total.online() + " of " + total.partitions());
+        parts.add((now.alive() ? "" : "last known: ") + "brokers " + commas(now.brokers()));
+        parts.add("online " + total.online() + " of " + total.partitions());
         parts.add("URP " + total.underReplicated());
         return parts;
     }
@@ -85,7 +87,7 @@ final class StateText {
     static List<String> news(Snapshot before, Snapshot now, int width) {
         List<String> parts = isrMoves(before, now);
         if (!now.countsByTopic().equals(before.countsByTopic())) {
-            parts.add(lastKnown(now) + "in-sync replicas " + inSync(now.total()));
+            parts.add("in-sync replicas " + inSync(now.total()));
         }
         parts.addAll(describeCluster(now));
         if (!before.equals(Snapshot.EMPTY)) {
@@ -159,8 +161,11 @@ final class StateText {
         return text.replaceAll("\\d{4}-\\d\\d-\\d\\dT([\\d:]{8})\\S*Z", "$1");
     }
 
-    static String lastKnown(Snapshot now) {
-        return now.alive() ? "" : "last known: ";
+    /** Other tools show the metadata as it is, so this explains why their counts differ. */
+    static Optional<String> stillListed(Snapshot now) {
+        ReplicaCounts listed = now.listed();
+        return Optional.of("metadata still lists " + listed.online() + " online, " + listed.inSync() + " in sync")
+                .filter(text -> !listed.equals(now.total()));
     }
 
     static String inSync(ReplicaCounts counts) {

@@ -3,7 +3,7 @@ package scripts.lib.steps.watchisr;
 import java.util.Locale;
 import java.util.function.Predicate;
 
-/** The conditions of --until. Only no-quorum can hold while the metadata is frozen. */
+/** The conditions of --until. */
 public enum Until implements Predicate<Snapshot> {
     IN_SYNC,
     UNDER_REPLICATED,
@@ -14,10 +14,15 @@ public enum Until implements Predicate<Snapshot> {
     public boolean test(Snapshot now) {
         return switch (this) {
             case IN_SYNC -> now.isInSync();
-            case UNDER_REPLICATED -> now.alive() && now.total().underReplicated() > 0;
-            case OFFLINE -> now.alive() && now.total().offline() > 0;
+            case UNDER_REPLICATED -> now.total().underReplicated() > 0;
+            case OFFLINE -> now.total().offline() > 0;
             case NO_QUORUM -> !now.alive();
         };
+    }
+
+    /** A wait lets Kafka fence a dead broker first, so that the user's next step finds new leaders and ISRs. */
+    public boolean endsWait(Snapshot now) {
+        return test(now) && (this == IN_SYNC || !now.isAwaitingFencing());
     }
 
     @Override

@@ -42,9 +42,12 @@ import scripts.lib.core.util.Phrases;
         footer = {
             "Terms in the output:",
             "  brokers  The IDs of the brokers that are registered and not fenced.",
-            "  online   The partitions that have a leader. The others are offline.",
-            "  URP      The under-replicated partitions, whose ISR lacks a replica.",
-            "           A replica that a reassignment is adding doesn't count.",
+            "  online   The partitions that have a leader, or are about to get a new",
+            "           one. The others are offline.",
+            "  URP      The under-replicated partitions, in which a replica is out of",
+            "           sync or down. One that a reassignment is adding doesn't count.",
+            "  metadata still lists",
+            "           Kafka's own counts, if they still include a dead broker.",
             "  ports    How each node reacts to a request. 'answers 2,3, refuses 1' means",
             "           that nodes 2 and 3 respond, and nothing listens on node 1's port.",
             "           A 'silent' node doesn't respond, for example because it is paused.",
@@ -62,7 +65,8 @@ public class WatchIsrCommand implements Callable<Integer> {
             names = "--until",
             paramLabel = "CONDITION",
             description = "Exit as soon as the cluster reaches this state. The possible states are:"
-                    + " ${COMPLETION-CANDIDATES}. The exit code is 15 if --timeout expires first.")
+                    + " ${COMPLETION-CANDIDATES}. If a broker has just died, the wait lasts until it is fenced or"
+                    + " the quorum is lost. The exit code is 15 if the state doesn't hold when --timeout expires.")
     Until until;
 
     @Option(

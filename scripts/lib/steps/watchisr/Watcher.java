@@ -113,7 +113,9 @@ public final class Watcher {
         Set<WatchedTopics> confirmations = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<WatchedTopics> seenLate = Collections.newSetFromMap(new IdentityHashMap<>());
         return poll(deadlineNanos, listener, (now, isComplete) -> {
-            boolean holds = condition.test(now);
+            long lateNanos = System.nanoTime() - deadlineNanos;
+            boolean holds =
+                    condition instanceof Until until && lateNanos <= 0 ? until.endsWait(now) : condition.test(now);
             if (holds && isComplete) {
                 confirmations.add(now.watched());
             } else {
@@ -125,7 +127,6 @@ public final class Watcher {
                 return Next.STOP;
             }
 
-            long lateNanos = System.nanoTime() - deadlineNanos;
             if (lateNanos > 0) {
                 seenLate.add(now.watched());
                 boolean isRefuted = !holds && (seenLate.size() > 1 || !now.hasRespondingBroker());

@@ -121,7 +121,7 @@ class MistakenCommandTest {
     @Test
     void aDryRunShowsTheBrokersDefaultsAndCreatesNothing() throws Exception {
         var plan = run(CreateTopic::run, "a --partitions -1 --replication-factor -1 --dry-run --json")
-                .exits(Cli.OK)
+                .exits(Cli.REFUSED)
                 .event("topic-plan");
 
         assertEquals(

@@ -89,7 +89,9 @@ class ReleasedTest {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream("\ufeff2 kafka01\n".getBytes(StandardCharsets.UTF_8)));
         try (var brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
-            String[] args = {"-", "3", "--dry-run", "--json", "--runtime", "external", "-b", brokers.address()};
+            String[] args = {
+                "-", "3", "--dry-run", "--force", "--json", "--runtime", "external", "-b", brokers.address()
+            };
 
             var forecast = TestCluster.run(KillNode::run, args).exits(0).event("forecast");
 

@@ -343,5 +343,5 @@ function describeFrozenMetadata(run) {
     return translate('web.now.frozen', time);
   }
 
-  return translate('web.now.frozen-isr', time, last(isr.inSync), last(isr.replicas));
+  return translate('web.now.frozen-isr', time, last(isr.listed), last(isr.replicas));
 }

@@ -169,7 +169,7 @@ const isrPanel = {
 
   draw(pen, run) {
     intervals(run.isr.x, run.end).forEach(([from, to], i) => {
-      if (offline(run)[i] && run.isr.frozen[i] < 0) {
+      if (offline(run)[i]) {
         pen.rect(pen.column(from, to), C.bad, .25);
       }
     });

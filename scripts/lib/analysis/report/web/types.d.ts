@@ -115,6 +115,7 @@ interface Bins {
 interface IsrStates {
   x: number[];
   inSync: number[];
+  listed: number[];
   replicas: number[];
   urp: number[];
   online: number[];

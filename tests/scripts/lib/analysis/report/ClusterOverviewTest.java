@@ -24,6 +24,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.steps.watchisr.Findings;
 import scripts.lib.steps.watchisr.Recovery;
+import scripts.lib.steps.watchisr.ReplicaCounts;
 import scripts.lib.steps.watchisr.Snapshot;
 import scripts.lib.steps.watchisr.Until;
 import support.Browser;
@@ -46,7 +47,7 @@ class ClusterOverviewTest {
     }
 
     @Test
-    void aDeadBrokerMakesTheMetadataOutdatedBeforeItIsFenced() {
+    void theFiguresCountADeadBrokerBeforeItIsFenced() {
         var records = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 7L);
         var details = new TopicDetails(records, Map.of());
         assertFalse(ClusterOverview.of(snapshot(Snapshot.Port.ANSWERS, Map.of("t", HEALTHY)), Duration.ZERO, details)
@@ -55,7 +56,10 @@ class ClusterOverviewTest {
         var overview =
                 ClusterOverview.of(snapshot(Snapshot.Port.REFUSES, Map.of("t", HEALTHY)), Duration.ZERO, details);
 
-        assertTrue(overview.outdated());
+        assertFalse(overview.outdated());
+        assertEquals(new ReplicaCounts(2, 2, 2, 2, 4), overview.total());
+        assertEquals(2, overview.topics().get(0).outOfSync());
+        assertEquals(List.of(1), overview.topics().get(0).partitions().get(0).inSync());
         assertEquals("1 of 2", overview.brokersOnline() + " of " + overview.brokers());
         assertEquals(5, overview.topics().get(0).partitions().get(0).records());
         assertNull(overview.topics().get(0).partitions().get(1).records());

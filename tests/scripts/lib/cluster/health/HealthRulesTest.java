@@ -57,11 +57,11 @@ class HealthRulesTest {
                 List.of(),
                 Optional.empty(),
                 List.of());
-        return HealthRules.judge(snapshot, Optional.of(nodeToRestart), new KafkaTools("b:1", Optional.empty()));
+        return HealthRules.judge(snapshot, Set.of(nodeToRestart), new KafkaTools("b:1", Optional.empty()));
     }
 
     private void assertRestart(int node, int exitCode, String reason) {
-        RestartForecast forecast = RestartForecast.of(judge(node), node);
+        RestartVerdict forecast = RestartVerdict.of(judge(node), List.of(node));
 
         assertEquals(exitCode, forecast.exitCode(), forecast.describe());
         assertTrue(forecast.describe().contains(reason), forecast.describe());
@@ -87,6 +87,31 @@ class HealthRulesTest {
         settings.get(3).put("controller.quorum.voters", "7@10.0.0.7:3");
 
         assertRestart(node, exitCode, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "log.retention.minutes,          168,            true",
+        "log.retention.ms,               604800000,      false",
+        "log.retention.minutes,          '',             false",
+        "min.insync.replicas,            1,              true",
+        "unclean.leader.election.enable, true,           true",
+        "log.cleanup.policy,             'delete,compact', false",
+        "num.io.threads,                 4,              false"
+    })
+    void aDisagreementAboutWhatIsKeptGetsANote(String name, String valueOnFirst, boolean isNoted) {
+        settings.values()
+                .forEach(values -> values.putAll(Map.of(
+                        "log.retention.hours", "168",
+                        "min.insync.replicas", "2",
+                        "unclean.leader.election.enable", "false",
+                        "log.cleanup.policy", "compact,delete",
+                        "num.io.threads", "8")));
+        settings.get(1).put(name, valueOnFirst);
+
+        assertEquals(isNoted, hasNote(2, "disagree"));
+        assertEquals(isNoted, hasNote(2, name + "=" + valueOnFirst + " on broker 1, but "));
+        assertEquals(Cli.OK, judge(2).exitCode());
     }
 
     @Test

@@ -100,8 +100,8 @@ class HealthScreenTest {
     void formatsLargeClusterOnOneScreen(int deadCount) {
         ClusterHealth health = largeCluster(deadCount);
 
-        List<String> lines =
-                new HealthScreen(health).lines(Optional.of(RestartForecast.of(health, 6)), TerminalWidth.NO_LIMIT);
+        List<String> lines = new HealthScreen(health)
+                .lines(Optional.of(RestartVerdict.of(health, List.of(6))), TerminalWidth.NO_LIMIT);
         assertTrue(lines.size() <= SCREEN_LINES, lines.size() + " lines:\n" + String.join("\n", lines));
         List<String> overlongLines = lines.stream()
                 .skip(2)
@@ -165,8 +165,8 @@ class HealthScreenTest {
     void doesNotRelyOnABrokerWithAFailedDisk() {
         ClusterHealth health = cluster(List.of(problem(NodeProblem.Kind.OFFLINE_DIRECTORY, 2)), partition(0, 1, 2, 3));
 
-        assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());
-        assertEquals(Cli.OK, RestartForecast.of(health, 2).exitCode());
+        assertEquals(Cli.INCOMPLETE, RestartVerdict.of(health, List.of(1)).exitCode());
+        assertEquals(Cli.OK, RestartVerdict.of(health, List.of(2)).exitCode());
     }
 
     @Test
@@ -198,7 +198,7 @@ class HealthScreenTest {
                     List.of());
 
             assertEquals(Cli.INCOMPLETE, health.exitCode());
-            assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());
+            assertEquals(Cli.INCOMPLETE, RestartVerdict.of(health, List.of(1)).exitCode());
             assertFalse(lines(health).toString().contains("healthy"));
             assertTrue(lines(health)
                     .get(0)
@@ -210,8 +210,8 @@ class HealthScreenTest {
     void allowsRestartOfDownNodeOrNodeWithoutReplicas() {
         ClusterHealth health = cluster(List.of(problem(NodeProblem.Kind.DEAD_BROKER, 3)), partition(0, 1, 2));
 
-        assertEquals(Cli.OK, RestartForecast.of(health, 3).exitCode());
-        assertEquals(Cli.REFUSED, RestartForecast.of(health, 2).exitCode());
-        assertEquals(Cli.OK, RestartForecast.of(health, 4).exitCode(), "node 4 doesn't host a replica");
+        assertEquals(Cli.OK, RestartVerdict.of(health, List.of(3)).exitCode());
+        assertEquals(Cli.REFUSED, RestartVerdict.of(health, List.of(2)).exitCode());
+        assertEquals(Cli.OK, RestartVerdict.of(health, List.of(4)).exitCode(), "node 4 doesn't host a replica");
     }
 }

@@ -67,7 +67,7 @@ class LinkForecastTest {
         "slow 1 2 20, 3, 0"
     })
     void combinedNodesNeedTheirLinksToElectAController(String rules, int node, int exitCode) {
-        RestartForecast forecast = RestartForecast.of(cluster(BROKERS, Optional.of(links(rules))), node);
+        RestartVerdict forecast = RestartVerdict.of(cluster(BROKERS, Optional.of(links(rules))), List.of(node));
 
         assertEquals(exitCode, forecast.exitCode(), forecast.describe());
     }
@@ -83,7 +83,7 @@ class LinkForecastTest {
         "slow 2 1 9000, 3, 14"
     })
     void writesNeedTheLinksToTheNextLeaderAndController(String rules, int node, int exitCode) {
-        RestartForecast forecast = RestartForecast.of(cluster(DEDICATED, Optional.of(links(rules))), node);
+        RestartVerdict forecast = RestartVerdict.of(cluster(DEDICATED, Optional.of(links(rules))), List.of(node));
 
         assertEquals(exitCode, forecast.exitCode(), forecast.describe());
     }
@@ -106,7 +106,7 @@ class LinkForecastTest {
 
     @Test
     void saysThatTheLinksOfAnotherClusterAreUnknown() {
-        RestartForecast forecast = RestartForecast.of(cluster(BROKERS, Optional.empty()), 3);
+        RestartVerdict forecast = RestartVerdict.of(cluster(BROKERS, Optional.empty()), List.of(3));
 
         assertEquals(Cli.OK, forecast.exitCode());
         assertTrue(forecast.describe().endsWith("The links between the remaining nodes can't be checked."));

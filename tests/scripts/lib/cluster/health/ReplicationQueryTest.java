@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,7 +36,7 @@ class ReplicationQueryTest {
 
     private String notes() {
         var survey = new ReplicaSurvey(demand, evidence, ReplicaSurvey.NONE.addresses());
-        return String.join("\n", new ReplicationNotes(replicas.partitions(), survey).list(Optional.of(1)));
+        return String.join("\n", new ReplicationNotes(replicas.partitions(), survey).list(Set.of(1)));
     }
 
     @ParameterizedTest
@@ -143,7 +142,7 @@ class ReplicationQueryTest {
         observe();
 
         var replication = Replication.of(replicas.partitions(), evidence);
-        boolean isLagging = replication.isLagging(replicas.partitions().get(0), 3);
+        boolean isLagging = isThirdLagging(replication, replicas.partitions().get(0));
         assertEquals(error == Errors.UNKNOWN_LEADER_EPOCH, isLagging);
         assertEquals(isRuledOut, isLagging || findings().uncertainBrokers().contains(3));
         assertEquals(!isRuledOut, notes().contains("on broker 3 was rejected"), notes());
@@ -198,15 +197,22 @@ class ReplicationQueryTest {
         var busy = new PartitionReplicas(other, 1, isr, SimulatedReplicas.BROKERS, isr, 2, List.of(), List.of());
         var both = Map.of(quiet.partition(), idle, other, idle);
 
-        assertTrue(Replication.of(List.of(quiet, busy), both).isLagging(quiet, 3));
+        assertTrue(isThirdLagging(Replication.of(List.of(quiet, busy), both), quiet));
 
         var growing = new PartitionEvidence(idle.leaderAnswer(), ALL_KEEP_UP, true);
         TopicPartition third = new TopicPartition("followed", 0);
         var followed = new PartitionReplicas(third, 1, quiet.isr(), quiet.replicas(), isr, 2, List.of(), List.of());
         var all = Map.of(quiet.partition(), idle, other, idle, third, growing);
-        assertFalse(Replication.of(List.of(quiet, busy, followed), all).isLagging(quiet, 3));
+        assertFalse(isThirdLagging(Replication.of(List.of(quiet, busy, followed), all), quiet));
 
         PartitionReplicas moving = busy.withReassignment(List.of(3), List.of());
-        assertFalse(Replication.of(List.of(quiet, moving), both).isLagging(quiet, 3));
+        assertFalse(isThirdLagging(Replication.of(List.of(quiet, moving), both), quiet));
+    }
+
+    private static boolean isThirdLagging(Replication replication, PartitionReplicas partition) {
+        return replication
+                .lagging()
+                .getOrDefault(partition.partition(), Set.of())
+                .contains(3);
     }
 }

@@ -27,7 +27,7 @@ class RestartExplanationTest {
     private QuorumHealth quorum = new QuorumHealth(1, NODES, NODES, List.of(), "");
     private LinkFaults links = LinkFaults.NONE;
 
-    private RestartForecast forecast(int node) {
+    private RestartVerdict forecast(int node) {
         var health = new ClusterHealth(
                 quorum,
                 NODES,
@@ -41,7 +41,7 @@ class RestartExplanationTest {
                 List.of(),
                 Set.of(),
                 List.of());
-        return RestartForecast.of(health, node);
+        return RestartVerdict.of(health, List.of(node));
     }
 
     private void addProblem(Kind kind, int node) {
@@ -57,7 +57,7 @@ class RestartExplanationTest {
     }
 
     private void assertForecast(int node, int exitCode, String explanation) {
-        RestartForecast forecast = forecast(node);
+        RestartVerdict forecast = forecast(node);
 
         assertEquals(explanation, forecast.describe());
         assertEquals(exitCode, forecast.exitCode());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ class RestartModelTest {
             ClusterHealth health = cluster.check(view);
 
             for (int node : health.nodes()) {
-                int exitCode = RestartForecast.of(health, node).exitCode();
+                int exitCode = RestartVerdict.of(health, List.of(node)).exitCode();
                 countsByExitCode.merge(exitCode, 1, Integer::sum);
                 assertTrue(exitCode != Cli.OK || !isHarmful(cluster, node), describe(seed, node, cluster));
             }
@@ -70,7 +71,8 @@ class RestartModelTest {
             for (int node : cluster.states.keySet()) {
                 boolean isSafe = cluster.states.get(node) != State.HEALTHY || worksWithout(cluster, node);
                 int expected = isSafe ? Cli.OK : Cli.REFUSED;
-                assertEquals(expected, RestartForecast.of(health, node).exitCode(), describe(seed, node, cluster));
+                assertEquals(
+                        expected, RestartVerdict.of(health, List.of(node)).exitCode(), describe(seed, node, cluster));
                 answerCount++;
             }
         }

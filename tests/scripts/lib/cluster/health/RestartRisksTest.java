@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ class RestartRisksTest {
         "NOT_SERVING,        32,  1, 0,  would continue"
     })
     void aReplicaCountsOnlyIfItWorks(String fault, String assignment, int minIsr, int exitCode, String reason) {
-        RestartForecast forecast = RestartForecast.of(health(fault, assignment, minIsr), 1);
+        RestartVerdict forecast = RestartVerdict.of(health(fault, assignment, minIsr), List.of(1));
 
         assertEquals(exitCode, forecast.exitCode(), forecast.describe());
         assertTrue(forecast.describe().contains(reason), forecast.describe());
@@ -46,7 +47,7 @@ class RestartRisksTest {
     @ValueSource(strings = {"slow", "UNREACHABLE_LEADER", "MISSING_LISTENER", "UNREACHABLE", "NOT_SERVING"})
     void theFaultyBrokerItselfCanRestart(String fault) {
         for (String assignment : List.of("123", "321")) {
-            RestartForecast forecast = RestartForecast.of(health(fault, assignment, 2), 3);
+            RestartVerdict forecast = RestartVerdict.of(health(fault, assignment, 2), List.of(3));
 
             assertEquals(Cli.OK, forecast.exitCode(), forecast.describe());
         }
@@ -63,7 +64,7 @@ class RestartRisksTest {
         TopicPartition partition = SimulatedReplicas.PARTITION;
         var replication = new Replication(
                 leads && (isHidden || fault.equals("NOT_SERVING")) ? Set.of(partition) : Set.of(),
-                fault.equals("slow") && !leads ? Set.of(new BrokerReplica(partition, 3)) : Set.of());
+                fault.equals("slow") && !leads ? Map.of(partition, Set.of(3)) : Map.of());
         List<NodeProblem> problems = Stream.of(NodeProblem.Kind.values())
                 .filter(kind -> kind.name().equals(fault))
                 .map(kind -> new NodeProblem(kind, 3, ""))

@@ -107,6 +107,6 @@ class VoterAddressesTest {
                 peers.findMismatches(ports),
                 Set.of(),
                 List.of());
-        return RestartForecast.of(health, node).exitCode() == Cli.OK;
+        return RestartVerdict.of(health, List.of(node)).exitCode() == Cli.OK;
     }
 }

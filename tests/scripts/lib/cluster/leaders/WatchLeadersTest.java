@@ -1,98 +1,82 @@
 package scripts.lib.cluster.leaders;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.*;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.*;
-import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.*;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Session;
-import scripts.lib.core.util.AwakeClock;
+import support.PlantedBrokers;
+import support.Ports;
 import support.TestCluster;
 
-/** Tests which answers of brokers about the active controller are trusted. They are planted in the order of arrival. */
+/** Tests that watch-leaders names the same controller as the other commands, if only the brokers can be reached. */
 class WatchLeadersTest {
-    private final List<Object> seen = new ArrayList<>();
-    private final Session session =
-            Connection.of("watch-leaders", TestCluster.quiet(), e -> seen.add(e.get("controller")), List.of());
-    private final LeaderWatch watch = new LeaderWatch(session, session, Set.of(), false);
-    private final LeaderLink one, two, three;
+    private final List<String> seen = new CopyOnWriteArrayList<>();
+    private final ExecutorService background = Executors.newSingleThreadExecutor();
+    private PlantedBrokers brokers;
 
-    WatchLeadersTest() {
-        one = broker(1);
-        two = broker(2);
-        three = broker(3);
+    @BeforeEach
+    void startBrokers() throws Exception {
+        brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0);
+        List<Integer> closed = Ports.reserve(3);
+        brokers.voters.forEach(id -> brokers.controllerPorts.put(id, closed.get(id - 1)));
     }
 
-    private LeaderLink broker(int id) {
-        LeaderLink link = new LeaderLink(LeaderLink.Kind.BY_BROKER, new Node(id, "localhost", 1), null, watch);
-        link.live = true;
-        link.askedAt = AwakeClock.nanoTime();
-        watch.links.add(link);
-        return link;
+    @AfterEach
+    void stop() throws Exception {
+        background.shutdownNow();
+        background.close();
+        brokers.close();
     }
 
-    private static DescribeQuorumResponseData names(int controller, int epoch) {
-        PartitionData partition = new PartitionData().setLeaderId(controller).setLeaderEpoch(epoch);
-        return new DescribeQuorumResponseData()
-                .setTopics(List.of(
-                        new TopicData().setTopicName("__cluster_metadata").setPartitions(List.of(partition))));
+    private void watch() throws Exception {
+        Session session = Connection.of(
+                "watch-leaders",
+                TestCluster.quiet(),
+                event -> {
+                    if (event.get("type").equals("controller")) {
+                        seen.add(event.get("controller") + "@" + event.get("epoch"));
+                    }
+                },
+                List.of("-b", brokers.address()));
+        background.submit(new LeaderWatch(session, session, Set.of(), false)::watch);
     }
 
-    private static DescribeQuorumResponseData error() {
-        return new DescribeQuorumResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
-    }
-
-    /** The request was sent before the election, and its broker gave up on the dead controller. */
-    @Test
-    void aLateErrorOfOneBrokerDoesNotUndoAnElectionThatAnotherHasReported() {
-        watch.see(one, names(2, 8));
-        watch.see(two, error());
-        watch.see(one, names(2, 8));
-        watch.see(three, error());
-        assertEquals(List.of(2), seen);
+    private void awaitChanges(String... expected) throws Exception {
+        TestCluster.await("the changes " + List.of(expected), () -> seen.size() >= expected.length);
+        assertEquals(List.of(expected), seen);
     }
 
     @Test
-    void whenNoBrokerNamesItAnyMoreThereIsNoController() {
-        watch.see(one, names(2, 8));
-        watch.see(two, names(2, 8));
-        watch.see(three, error());
-        watch.see(one, error());
-        assertEquals(List.of(2), seen, "one broker still names it");
-        watch.see(two, error());
-        assertEquals(List.of(2, -1), seen);
-        watch.see(three, names(3, 9));
-        watch.see(one, error());
-        assertEquals(List.of(2, -1, 3), seen);
+    void reportsEachElectionAndTheTimeWithoutAController() throws Exception {
+        watch();
+        awaitChanges("2@7");
+
+        brokers.isLeaderless = true;
+        awaitChanges("2@7", "-1@7");
+
+        brokers.leaderEpoch = 8;
+        brokers.isLeaderless = false;
+        awaitChanges("2@7", "-1@7", "2@8");
     }
 
-    /** The request to a broker that itself waits for the dead controller hangs: its earlier answer no longer counts. */
+    /** The last surviving voter describes itself as the leader for some seconds. */
     @Test
-    void aBrokerThatDoesNotAnswerNoLongerCounts() {
-        watch.see(one, names(2, 8));
-        one.pending = true;
-        one.askedAt = AwakeClock.nanoTime() - 2_000_000_000L;
-        watch.see(two, error());
-        assertEquals(List.of(2, -1), seen);
-    }
+    void aLeaderThatNoMajorityFollowsIsNotTheActiveController() throws Exception {
+        brokers.lastFetchMs.put(1, 0L);
+        brokers.lastFetchMs.put(3, 0L);
 
-    @Test
-    void aBrokerWhoseConnectionEndedNoLongerCounts() {
-        watch.see(one, names(2, 8));
-        one.live = false;
-        watch.see(two, error());
-        assertEquals(List.of(2, -1), seen);
-    }
+        watch();
+        awaitChanges("-1@-1");
 
-    @Test
-    void aBrokerThatNamesTheFormerControllerDoesNotCount() {
-        watch.see(one, names(1, 7));
-        watch.see(two, names(2, 8));
-        watch.see(two, error());
-        assertEquals(List.of(1, 2, -1), seen, "broker 1 speaks of epoch 7");
+        brokers.lastFetchMs.clear();
+        awaitChanges("-1@-1", "2@7");
     }
 }

@@ -2,13 +2,11 @@ package scripts.lib.core.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.ConfigEntry.ConfigType;
@@ -75,11 +73,8 @@ class MinIsrsTest {
     void theStrictestBrokerDecidesUnlessTheTopicHasItsOwnValue() throws Exception {
         cluster.topic("own", override("1"));
         cluster.topic("inherited", brokerDefault("2"));
-        cluster.broker(1, brokerDefault("1"));
-        cluster.broker(2, brokerDefault("3"));
-        cluster.broker(3);
 
-        MinIsrs raised = query("own", "inherited").withHighestDefault(cluster.admin(), List.of(1, 2, 3));
+        MinIsrs raised = query("own", "inherited").withDefault(3);
 
         assertEquals(Map.of("own", 1, "inherited", 3), raised.byTopic());
     }
@@ -87,22 +82,10 @@ class MinIsrsTest {
     @Test
     void aLowerBrokerDefaultDoesNotReplaceTheReportedValue() throws Exception {
         cluster.topic("t", brokerDefault("2"));
-        cluster.broker(1, brokerDefault("1"));
 
-        MinIsrs raised = query("t").withHighestDefault(cluster.admin(), List.of(1));
+        MinIsrs raised = query("t").withDefault(1);
 
         assertEquals(Map.of("t", 2), raised.byTopic());
-    }
-
-    @Test
-    void anUnreachableBrokerMattersOnlyIfATopicInheritsItsValue() throws Exception {
-        cluster.topic("own", override("2"));
-        cluster.topic("inherited", brokerDefault("2"));
-        MinIsrs own = query("own");
-        MinIsrs inherited = query("inherited");
-
-        assertEquals(own, own.withHighestDefault(cluster.admin(), List.of(1)));
-        assertThrows(ExecutionException.class, () -> inherited.withHighestDefault(cluster.admin(), List.of(1)));
     }
 
     @Test

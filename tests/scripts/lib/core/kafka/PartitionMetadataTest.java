@@ -60,6 +60,6 @@ class PartitionMetadataTest {
         var cluster = new ImpactModel(Set.of(9), Set.of(9), 9, Set.of(), Set.of(), LinkFaults.NONE);
 
         assertEquals(expected, partition.isOnline());
-        assertEquals(expected, partition.isOnlineIn(cluster));
+        assertEquals(expected, partition.stateIn(cluster) != PartitionState.NO_LEADER);
     }
 }

@@ -111,7 +111,7 @@ class PartitionRulesTest {
         for (Situation truth : situations()) {
             int inIsr = truth.brokersWith(Copy.IN_SYNC, Copy.DEAD_IN_ISR).size();
 
-            assertEquals(inIsr, truth.metadata().inSyncCount(), truth::toString);
+            assertEquals(inIsr, truth.metadata().inSyncCount(Set.of()), truth::toString);
             assertEquals(
                     inIsr + truth.brokersWith(Copy.LAGGING, Copy.FENCED).size(),
                     truth.metadata().replicationFactor(),
@@ -131,7 +131,7 @@ class PartitionRulesTest {
             assertEquals(!state.blocksWrites(), partition.isWritableIn(cluster.without(truth.down())), truth::toString);
             assertEquals(
                     state != PartitionState.NO_LEADER,
-                    partition.isOnlineIn(cluster.without(truth.down())),
+                    partition.stateIn(cluster.without(truth.down())) != PartitionState.NO_LEADER,
                     truth::toString);
         }
     }

@@ -131,6 +131,15 @@ class PeersTest {
         assertEquals("", mismatches(PortState.NO_ROUTE, PortState.NO_ROUTE));
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 3>>2", "4, ''"})
+    void inAStaticQuorumOnlyTheVotersNeedMatchingListenerNames(String node, String expected) {
+        configure();
+        set(node, "controller.listener.names=Q,C listeners=A://:1,B://:2,C://:3,Q://:4");
+
+        assertEquals(expected, mismatches(PortState.OPEN, PortState.CLOSED));
+    }
+
     @Test
     void unreadableSettingsRaiseNoAlarm() {
         configure();

@@ -73,12 +73,13 @@ class FaultForecastTest {
                 IntStream.of(ids).mapToObj(id -> known.get(id - 1)).toList();
         var fault = new FaultRequest(targets.stream().map(Target::name).toList(), FaultRequest.Mode.KILL, false);
 
-        return new Predictor(clients, known, links).predict(fault, targets);
+        return new Planner(clients, known, links).plan(fault, targets);
     }
 
     /** Each expected effect is its key, followed by its risk if it has one. */
     private static void assertEffects(Plan plan, String... expected) {
         var actual = plan.effects().stream()
+                .filter(effect -> !effect.key().equals(Effect.ASSUMPTION))
                 .map(effect -> effect.key() + (effect.risk() == Effect.Risk.NONE ? "" : " " + effect.risk()));
         assertEquals(List.of(expected), actual.toList(), plan.toString());
     }
@@ -102,7 +103,9 @@ class FaultForecastTest {
         assertEquals(
                 List.of(
                         "With this fault, 2 of 3 voters remain, so the quorum holds.",
-                        "Of 3 partitions, 0 fall under min ISR and 0 go offline."),
+                        "Of 3 partitions, 0 fall under min ISR and 0 go offline.",
+                        "This assumes that the other in-sync replicas work, which './jbang health --restart 2'"
+                                + " checks."),
                 plan.effects().stream().map(Effect::sentence).toList());
         assertEffects(plan, "holds", "partitions");
         assertEquals(List.of(known.get(1)), plan.nodes());
@@ -118,8 +121,9 @@ class FaultForecastTest {
         assertSays(plan, "1 falls under min ISR and 2 go offline. Writes with acks=all stop in 1 topic: t.");
         assertEquals(
                 List.of("t-1 NO_LEADER", "t-2 NO_LEADER", "t-0 UNDER_MIN_ISR"),
-                plan.effects().get(1).stopped().stream()
-                        .map(each -> each.partition() + " " + each.state().name())
+                plan.impacts().stream()
+                        .map(each -> each.partition().partition() + " "
+                                + each.state().name())
                         .toList());
     }
 
@@ -134,7 +138,7 @@ class FaultForecastTest {
     void aLaggingVoterDoesNotKeepTheQuorum() throws Exception {
         brokers.lagging = Set.of(3);
 
-        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE");
+        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE", "doubtful");
         assertEffects(forecast(3), "holds", "partitions");
     }
 
@@ -264,7 +268,7 @@ class FaultForecastTest {
         assertEffects(forecast(1), "holds", "partitions UNDER_MIN_ISR");
 
         brokers.metadataVersion = METADATA_VERSION_OF_3_6;
-        assertEffects(forecast(1), "holds", "partitions");
+        assertEffects(forecast(1), "holds", "already-stopped", "partitions");
     }
 
     @Test
@@ -272,10 +276,10 @@ class FaultForecastTest {
         brokers.voters = List.of(2);
         brokers.isr = List.of(1);
         assertEffects(forecast(1), "holds", "partitions OFFLINE");
-        assertEffects(forecast(3), "holds", "partitions");
+        assertEffects(forecast(3), "holds", "already-stopped", "partitions");
 
         setStates(Target.State.DOWN, Target.State.RUNNING, Target.State.RUNNING);
-        assertEffects(forecast(3), "holds", "partitions");
+        assertEffects(forecast(3), "holds", "already-stopped", "partitions");
     }
 
     @Test

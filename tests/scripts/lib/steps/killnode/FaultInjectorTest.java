@@ -85,7 +85,7 @@ class FaultInjectorTest {
 
         injector.inject(new FaultRequest(List.of("controller"), FaultRequest.Mode.PAUSE, false), listener);
 
-        assertEquals(List.of("holds", "partitions", "pause 2"), actions);
+        assertEquals(List.of("holds", "partitions", "assumption", "pause 2"), actions);
     }
 
     @Test

@@ -68,7 +68,7 @@ class FaultReportTest {
         }
 
         @Override
-        public void requireReversible(Target target, FaultRequest fault) {
+        public void requirePossible(Target target, FaultRequest fault) {
             check("reversal");
         }
 
@@ -198,7 +198,7 @@ class FaultReportTest {
     void withoutAQuorumOnlyTheNodeThatChangedIsAffected() throws Exception {
         brokers.isLeaderless = true;
         List<Target> nodes = List.of(node(1, "broker", Target.State.UNKNOWN), node(3, "broker", Target.State.UNKNOWN));
-        var plan = new Plan(PAUSE, nodes, List.of(), -1, null);
+        var plan = new Plan(PAUSE, nodes, List.of(), List.of(), -1, null);
 
         try (var watch = new EffectWatch(brokers.clients(), plan)) {
             watch.start();

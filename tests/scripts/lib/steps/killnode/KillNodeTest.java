@@ -25,6 +25,8 @@ import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.forecast.StopEvidence;
+import scripts.lib.core.forecast.StopForecast;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.kafka.MinIsrCap;
@@ -197,18 +199,27 @@ class KillNodeTest {
         List<TopicDescription> topics = List.of(
                 topic("a", new int[] {1, 1, 2, 3}, new int[] {2, 2, 3, 1}, new int[] {3, 3, 1, 2}),
                 topic("b", new int[] {1, 1}, new int[] {0, 3}));
-        ImpactModel before = quorum.without(dead);
-        ImpactModel after = before.without(Arrays.stream(killed).boxed().toList());
         Map<String, Integer> minIsrs = Map.of("a", 2, "b", 1);
         var partitions = topics.stream()
                 .flatMap(topic -> topic.partitions().stream().map(info -> PartitionReplicas.of(topic.name(), info)))
                 .map(partition -> partition.withMinIsr(minIsrs.get(partition.topic()), MinIsrCap.CAPPED));
-        Effect effect = new TopicForecast(partitions.toList(), List.of(), Set.of(), Set.of())
-                .effects(before, after)
-                .get(0);
+        var evidence = new StopEvidence(
+                quorum.without(dead),
+                List.of(),
+                partitions.toList(),
+                Set.of(),
+                Set.of(),
+                Set.of(),
+                StopEvidence.Survey.NONE);
+        var forecast = new StopForecast(evidence, Arrays.stream(killed).boxed().toList());
+        Effect effect = ForecastText.aboutPartitions(forecast, 5).getLast();
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");
+        boolean namesTopics = !counts.equals(effect.sentence());
+
+        // Topic b has a partition that is offline already, which only changes the wording.
+        counts = counts.replace(" more", "");
         assertEquals(!counts.contains(" 0 go offline"), effect.isHarmful(), effect.sentence());
-        assertEquals(counts.contains(" 0 fall") && !effect.isHarmful(), counts.equals(effect.sentence()));
+        assertEquals(counts.contains(" 0 fall") && !effect.isHarmful(), !namesTopics);
         return counts;
     }
 
@@ -240,7 +251,7 @@ class KillNodeTest {
     }
 
     private static void quorum(ImpactModel quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
-        Effect effect = Predictor.quorumEffect(quorum.without(dead));
+        Effect effect = ForecastText.aboutQuorum(quorum.without(dead));
         assertEquals(sentence, effect.sentence());
         assertEquals(isHarmful, effect.isHarmful());
     }
@@ -274,7 +285,7 @@ class KillNodeTest {
 
         endingsByRule.forEach((rule, ending) -> {
             var links = ImpactModel.LinkFaults.parse(List.of(rule));
-            Effect effect = Predictor.quorumEffect(
+            Effect effect = ForecastText.aboutQuorum(
                     new ImpactModel(List.of(1, 2, 3), List.of(1, 2, 3), 3, Set.of(), Set.of(), links)
                             .without(Set.of(3)));
 

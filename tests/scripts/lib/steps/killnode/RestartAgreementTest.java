@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,100 @@ class RestartAgreementTest {
     private TestCluster.Run forecast(int node, boolean isRefused) throws Exception {
         TestCluster.Run run = run(KillNode::run, node + " --runtime external --dry-run --json");
         assertTrue(run.event("forecast").get("refused").equals(isRefused), run.toString());
-        return run;
+        return run.exits(isRefused ? Cli.REFUSED : Cli.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1 2 --kill-command=true,            12",
+        "1 --kill-command=true --mode=pause, 2",
+        "1 --kill-command=true --for=1s,     2",
+        "1 --start-command=true,             2",
+        "1 --kill-command=true --restore,    2"
+    })
+    void aDryRunFailsAsTheRealCommandDoes(String line, int exitCode) throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+
+        run(KillNode::run, line).exits(exitCode);
+        run(KillNode::run, line + " --dry-run").exits(exitCode);
+    }
+
+    @Test
+    void aForcedDryRunSucceeds() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+
+        run(KillNode::run, "1 2 --kill-command=true --force --dry-run").exits(Cli.OK);
+    }
+
+    @Test
+    void aFaultWithoutEffectIsNotRestored() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+
+        String messages = run(KillNode::run, "1 --kill-command=true --start-command=true --for=300ms")
+                .exits(Cli.MISSED)
+                .err();
+
+        assertTrue(messages.contains("Ran the start command for node 1"), messages);
+        assertFalse(messages.contains("Restored"), messages);
+    }
+
+    @Test
+    void aControllerWithoutAVoteIsANode() throws Exception {
+        start(PlantedBrokers.Kind.PART_LISTENER);
+        brokers.voters = List.of(1, 2);
+        brokers.replicas = List.of(1, 2);
+        brokers.isr = List.of(1, 2);
+
+        assertTrue(run(Health::run, "--restart 3").exits(Cli.OK).out().startsWith("Yes: node 3 can restart safely."));
+        assertTrue(forecast(3, false).err().contains("2 of 2 voters remain"));
+        run(Health::run, "--restart 4").exits(Cli.USAGE);
+        run(KillNode::run, "4 --runtime external --dry-run").exits(Cli.USAGE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'1 3'", "'1,3'", "kafka01 --restart 3"})
+    void severalNodesAreJudgedTogether(String nodes) throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.voters = List.of(2);
+
+        String result =
+                run(Health::run, "--restart " + nodes).exits(Cli.REFUSED).out();
+
+        assertTrue(result.startsWith("No: nodes 1, 3 can't restart safely together."), result);
+    }
+
+    @Test
+    void aPartitionThatRejectsWritesAlreadyIsNamedByBoth() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.isr = List.of(1);
+
+        run(Health::run, "--restart 3").exits(Cli.REFUSED);
+        assertTrue(forecast(3, false).err().contains("already fail in 3 partitions of t"));
+    }
+
+    /** With the value withheld, the default GSSAPI would make every follower look unable to log in. */
+    @Test
+    void aWithheldSettingIsUnknownAndNotTheDefault() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.settings.put("listener.security.protocol.map", "INTERNAL:SASL_PLAINTEXT");
+        brokers.settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
+        brokers.settings.put("sasl.enabled.mechanisms", "GSSAPI");
+        for (String id : List.of("1", "2", "3")) {
+            brokers.settingsByBroker.put(id, Map.of("listener.name.internal.sasl.enabled.mechanisms", "withheld"));
+        }
+
+        assertTrue(forecast(1, false).err().contains("0 fall under min ISR"));
+        brokers.minInSync = 3;
+        assertTrue(forecast(1, false).err().contains("3 fall under min ISR"));
+    }
+
+    @Test
+    void aSuspectedMismatchDoesNotHideTheHarmToAPartitionThatIsInSync() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.minInSync = 3;
+        brokers.settingsByBroker.put("3", Map.of("listener.security.protocol.map", "INTERNAL:SSL"));
+
+        assertTrue(forecast(1, false).err().contains("3 fall under min ISR"));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package scripts.lib.steps.watchisr;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
@@ -86,7 +85,8 @@ class IsrScreenTest {
                                 + " acks=all waits"),
                 screen);
         assertTrue(screen.contains("half-1 no leader 2 (down)"), screen);
-        assertFalse(screen.contains("offline 1 of") || screen.contains("OFFLINE"), screen);
+        assertTrue(screen.contains("offline 2 of 4\nmetadata still lists 3 online, 4 in sync\n"), screen);
+        assertTrue(screen.contains("half 1 of 4 2 1"), screen);
     }
 
     @Test

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 74f24b8c
+// The formatter notices an edit by this checksum: 9ae8bc39
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -1036,7 +1036,7 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+    /** Replaces each @FILE with the arguments in it. Picocli's own syntax differs from a shell's. */
     public static class ArgumentExpander {
         List<String> expand(List<String> arguments) {
             List<String> words = new ArrayList<>();
@@ -1057,11 +1057,18 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         protected List<String> read(String argument) {
+            return readFile(Path.of(argument.substring(1)), UnaryOperator.identity());
+        }
+
+        /** @param converter changes the text before it is split */
+        public static List<String> readFile(Path file, UnaryOperator<String> converter) {
             try {
-                return InputParser.splitArguments(
-                        TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
+                String text = converter.apply(TextDecoder.decode(TextDecoder.readSmallFile(file)));
+                return ShellWords.splitFile(text, File.separatorChar == '\\');
             } catch (IOException e) {
-                throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+                throw new Exit(USAGE, "Cannot read @" + file + ": " + Failures.reason(e) + ".");
+            } catch (IllegalArgumentException e) {
+                throw new Exit(USAGE, file + ", " + e.getMessage() + ".");
             }
         }
     }
@@ -2101,7 +2108,7 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /** Parses durations, arguments and argument files. */
+    /** Parses durations and arguments. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
         private static final Map<String, Integer> MILLIS_PER_UNIT =
@@ -2149,23 +2156,6 @@ public class CreateTopic implements Callable<Integer> {
             } catch (IOException e) {
                 throw new Exit(USAGE, "Cannot read stdin: " + e.getMessage() + ".");
             }
-        }
-
-        /** Splits the text of an argument file by picocli's rules for quotes and comments. */
-        public static List<String> splitArguments(String text) throws IOException {
-            StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
-            tokens.resetSyntax();
-            tokens.wordChars('!', Character.MAX_VALUE);
-            tokens.whitespaceChars(0, ' ');
-            tokens.quoteChar('"');
-            tokens.quoteChar('\'');
-            tokens.commentChar('#');
-
-            List<String> arguments = new ArrayList<>();
-            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-                arguments.add(tokens.sval);
-            }
-            return arguments;
         }
     }
 
@@ -3610,6 +3600,90 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
+    /** Splits text into arguments as a shell does, but expands nothing. */
+    public static final class ShellWords {
+        private static final String QUOTED = "'(?<single>[^']*+)'"
+                + "|\\$'(?<escapes>(?:[^'\\\\]++|\\\\[\\\\'\"nrt])*+)'"
+                + "|\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\"";
+        private static final String PLAIN = "(?!\\$')(?<plain>[^\\s'\"])";
+
+        private static final Pattern POSIX_PART =
+                Pattern.compile(QUOTED + "|\\\\(?<escaped>.)|" + PLAIN, Pattern.DOTALL);
+
+        /** On Windows, a backslash separates directories, and escapes only a double quote. */
+        private static final Pattern WINDOWS_PART =
+                Pattern.compile(QUOTED + "|\\\\(?<escaped>\")|" + PLAIN, Pattern.DOTALL);
+
+        private static final String COMMENT_OR_CONTINUATION = "#[^\n]*+|\\\\\\h*+(?:\n|\\z)";
+
+        /** @param active the characters that no quote protects from the shell */
+        private record Word(String value, String active) {}
+
+        /** @throws IllegalArgumentException if a shell would reject the text, or would silently change a word */
+        public static List<String> splitFile(String text, boolean isWindows) {
+            String lines = text.replaceAll("\r\n?", "\n");
+            Pattern part = isWindows ? WINDOWS_PART : POSIX_PART;
+            Matcher token = Pattern.compile(
+                            "(?s)" + COMMENT_OR_CONTINUATION + "|(?<word>(?:" + part + ")++)|(?<open>\\S)")
+                    .matcher(lines);
+
+            List<String> arguments = new ArrayList<>();
+            while (token.find()) {
+                refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+                if (token.group("word") != null) {
+                    Word word = unquote(token.group(), isWindows);
+                    boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");
+                    refuse(
+                            isExpanded,
+                            lines,
+                            token,
+                            "A file can't expand $ or `. Write the value, or use single quotes");
+
+                    boolean losesBackslash = !isWindows && word.active.matches("(?s).*\\\\[\\p{L}\\d].*");
+                    refuse(
+                            losesBackslash,
+                            lines,
+                            token,
+                            "A shell would drop the backslash. Put the argument in quotes");
+                    arguments.add(word.value);
+                }
+            }
+            return arguments;
+        }
+
+        /** The message quotes no word, because any of them could be a password. */
+        private static void refuse(boolean isWrong, String text, Matcher token, String problem) {
+            if (isWrong) {
+                long line = text.substring(0, token.start() + 1).lines().count();
+                throw new IllegalArgumentException("line " + line + ": " + problem);
+            }
+        }
+
+        private static Word unquote(String word, boolean isWindows) {
+            StringBuilder value = new StringBuilder();
+            StringBuilder active = new StringBuilder();
+            Matcher part = (isWindows ? WINDOWS_PART : POSIX_PART).matcher(word);
+            while (part.find()) {
+                if (part.group("double") != null) {
+                    String escape = isWindows ? "\\\\(\")" : "\\\\(?:\n|([$`\"\\\\]))";
+                    value.append(part.group("double").replaceAll(escape, "$1"));
+                    active.append(part.group("double").replaceAll("\\\\.", " ")).append(' ');
+                } else if (part.group("plain") != null) {
+                    value.append(part.group());
+                    active.append(part.group());
+                } else if (part.group("escaped") != null) {
+                    value.append(part.group("escaped").replace("\n", ""));
+                    active.append(part.group().replaceAll("\\\\[$`\\\\]", " "));
+                } else {
+                    String single = part.group("single");
+                    value.append(single != null ? single : part.group("escapes").translateEscapes());
+                    active.append(' ');
+                }
+            }
+            return new Word(value.toString(), active.toString());
+        }
+    }
+
     /** The stdout or stderr of this process. Any other writer's destination is unknown, so it isn't a terminal. */
     public static final class StandardStream extends PrintWriter implements BooleanSupplier {
         public static final PrintWriter OUT = new StandardStream(System.out, UTF_8);
@@ -3804,7 +3878,9 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         public static String decode(byte[] bytes) throws IOException {
-            return decodeUnicode(bytes).orElseThrow(() -> new IOException(UNSUPPORTED));
+            return decodeUnicode(bytes)
+                    .filter(text -> !text.contains("\0"))
+                    .orElseThrow(() -> new IOException(UNSUPPORTED));
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */

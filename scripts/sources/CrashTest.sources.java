@@ -113,6 +113,7 @@
 //SOURCES ../crashtest/logs/RefusedPorts.java
 //SOURCES ../crashtest/options/ArgumentFiles.java
 //SOURCES ../crashtest/options/CrashTestOptions.java
+//SOURCES ../crashtest/options/EarlierArgumentFile.java
 //SOURCES ../crashtest/options/EnvironmentPlaceholders.java
 //SOURCES ../crashtest/options/FoundOptions.java
 //SOURCES ../crashtest/options/InputOptions.java

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.InputParser;
+import scripts.lib.core.cli.ShellWords;
 
 /** Reads the advice of health, and runs the commands in it with Apache's own tools. */
 public final class HealthAdvice {
@@ -65,7 +65,7 @@ public final class HealthAdvice {
         assertFalse(commands.isEmpty(), "The advice contains no command: " + advice);
 
         for (String command : commands) {
-            List<String> words = InputParser.splitArguments(command);
+            List<String> words = ShellWords.splitFile(command, false);
             new ApacheTool(TOOLS.get(words.get(0)))
                     .run(words.stream().skip(1).toArray(String[]::new))
                     .exits(0);

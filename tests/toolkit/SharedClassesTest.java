@@ -22,7 +22,7 @@ class SharedClassesTest {
             "ArgumentExpander AwakeClock Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
                     + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
                     + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
-                    + " Secrets StandardStream TerminalWidth TextDecoder";
+                    + " Secrets ShellWords StandardStream TerminalWidth TextDecoder";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -34,8 +34,8 @@ class SharedClassesTest {
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
-            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl OwnFiles"
-            + " ProcessStat RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts",
+            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces WindowsAcl OwnFiles ProcessStat"
+            + " RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",

@@ -5,10 +5,11 @@ import static scripts.lib.core.util.ExitCodes.*;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.function.UnaryOperator;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.util.TextDecoder;
 
-/** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+/** Replaces each @FILE with the arguments in it. Picocli's own syntax differs from a shell's. */
 public class ArgumentExpander {
     /** This expander reads no file among the arguments of the program that follows "--". */
     static ArgumentExpander upToProgram() {
@@ -43,11 +44,18 @@ public class ArgumentExpander {
     }
 
     protected List<String> read(String argument) {
+        return readFile(Path.of(argument.substring(1)), UnaryOperator.identity());
+    }
+
+    /** @param converter changes the text before it is split */
+    public static List<String> readFile(Path file, UnaryOperator<String> converter) {
         try {
-            return InputParser.splitArguments(
-                    TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
+            String text = converter.apply(TextDecoder.decode(TextDecoder.readSmallFile(file)));
+            return ShellWords.splitFile(text, File.separatorChar == '\\');
         } catch (IOException e) {
-            throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+            throw new Exit(USAGE, "Cannot read @" + file + ": " + Failures.reason(e) + ".");
+        } catch (IllegalArgumentException e) {
+            throw new Exit(USAGE, file + ", " + e.getMessage() + ".");
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.util.TextDecoder;
 
-/** Parses durations, arguments and argument files. */
+/** Parses durations and arguments. */
 public final class InputParser {
     private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
     private static final Map<String, Integer> MILLIS_PER_UNIT =
@@ -63,22 +63,5 @@ public final class InputParser {
         } catch (IOException e) {
             throw new Exit(USAGE, "Cannot read stdin: " + e.getMessage() + ".");
         }
-    }
-
-    /** Splits the text of an argument file by picocli's rules for quotes and comments. */
-    public static List<String> splitArguments(String text) throws IOException {
-        StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
-        tokens.resetSyntax();
-        tokens.wordChars('!', Character.MAX_VALUE);
-        tokens.whitespaceChars(0, ' ');
-        tokens.quoteChar('"');
-        tokens.quoteChar('\'');
-        tokens.commentChar('#');
-
-        List<String> arguments = new ArrayList<>();
-        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-            arguments.add(tokens.sval);
-        }
-        return arguments;
     }
 }

@@ -57,7 +57,9 @@ public final class TextDecoder {
     }
 
     public static String decode(byte[] bytes) throws IOException {
-        return decodeUnicode(bytes).orElseThrow(() -> new IOException(UNSUPPORTED));
+        return decodeUnicode(bytes)
+                .filter(text -> !text.contains("\0"))
+                .orElseThrow(() -> new IOException(UNSUPPORTED));
     }
 
     /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
 import scripts.CrashTest;
 import scripts.lib.core.cli.Cli;
@@ -43,7 +44,7 @@ class ArgumentFilesTest {
             # It's a comment.
             --input orders \\
             --input-value '{"a":"#+%\u00e9 {id}"}'  # So is this.
-            --id-in-value '(\\\\d+)'
+            --id-in-value '(\\d+)'
             -- java @%s
             """.replace("%s", directory.resolve("shop.args").toString());
         List<String> expected = List.of(
@@ -63,6 +64,49 @@ class ArgumentFilesTest {
                 ("\ufeff" + text.replace("\n", "\r\n")).getBytes(UTF_8),
                 text.getBytes(StandardCharsets.UTF_16))) {
             assertEquals(expected, expand(file(saved), "--keep"));
+        }
+    }
+
+    @Test
+    void aHashOrAQuoteInsideAWordMeansWhatItDoesInAShell() throws IOException {
+        String file = file("--input-file 'orders'#2.txt -- java -Dpassword=ab#cd -Dname='a b'".getBytes(UTF_8));
+
+        assertEquals(
+                List.of("--input-file", "orders#2.txt", "--", "java", "-Dpassword=ab#cd", "-Dname=a b"), expand(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crash-test.args", "crash-test.args.before-1"})
+    void theFileOfAnEarlierRunKeepsItsMeaning(String name) throws IOException {
+        Path file = Files.writeString(directory.resolve(name), """
+            # Each key is an ID, as text. For a binary key, use {id.int} or:
+            # --input-key 'it\\'s'
+            --id-in-value '(\\\\d+)'
+            -- app 'it\\'s "#1"\\t\\n' '' Outer$Inner a;b `c` 'C:\\\\new'
+            """);
+
+        assertEquals(
+                List.of(
+                        "--id-in-value",
+                        "(\\d+)",
+                        "--",
+                        "app",
+                        "it's \"#1\"\t\n",
+                        "",
+                        "Outer$Inner",
+                        "a;b",
+                        "`c`",
+                        "C:\\new"),
+                expand("@" + file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\d+", "C:\\new", "\\\\", "it's", "$HOME", "$", "`id`", "a\r\nb", "#", "", "a;b"})
+    void aWrittenArgumentIsReadBackUnderAnyName(String argument) throws IOException {
+        for (String name : List.of("crash-test.args", "shop.args")) {
+            Path file = Files.writeString(directory.resolve(name), "-- app " + ArgumentFiles.quote(argument));
+
+            assertEquals(List.of("--", "app", argument), expand("@" + file));
         }
     }
 
@@ -137,13 +181,12 @@ class ArgumentFilesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        --id-in-value '(\\d+)' | write a backslash twice
-        --input-value {"id":"{id}"} | Put the whole argument in single quotes
-        -- java -Dpassword=ab#cd -jar app.jar | Put the whole argument in single quotes
-        --input-file 'orders'#2.txt | Put the whole argument in single quotes
+        --id-in-value '(\\\\d+)' | For that meaning, write $'...'
+        --input-value 'it\\'s' | For that meaning, write $'...'
+        -- java -Dpassword=$PASSWORD -jar app.jar | A file can't expand $
         --setup 'psql | A quote isn't closed
         """)
-    void refusesWhatPicocliWouldChangeSilently(String line, String message) {
+    void refusesALineWhoseMeaningIsInDoubt(String line, String message) {
         Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> expand(file(line.getBytes(UTF_8))));
 
         assertTrue(refusal.getMessage().contains("line 1: "), refusal.getMessage());

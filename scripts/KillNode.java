@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 74f11fd7
+// The formatter notices an edit by this checksum: 6c02d460
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -66,6 +66,8 @@ import java.util.regex.*;
 import java.util.stream.*;
 import org.apache.kafka.clients.*;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.*;
 import org.apache.kafka.common.errors.*;
@@ -5002,6 +5004,131 @@ public class KillNode implements Callable<Integer> {
     }
 
     /**
+     * Finds the reason why a client would ignore a file's settings. Java reads any text as properties, and Kafka skips
+     * the
+     * names that it doesn't know, so a command would act on the local cluster instead.
+     */
+    public static final class ClientFile {
+        /** This property lists the names that aren't mistakes, however much they resemble Kafka's. */
+        static final String UNCHECKED = "kraft-lab.unchecked";
+
+        /** @param line matches the start of a line that reveals the format */
+        private record Format(String name, String line) {}
+
+        /** These formats are refused even if some line happens to be a property. */
+        private static final List<Format> OTHER_SYNTAXES = List.of(
+                new Format("JSON", "(\\[\\s*)?\\{|\"[^\"]+\"\\h*:"),
+                new Format("YAML", "[\\w.-]+:\\h*(#.*)?\\R(\\h*(#.*)?\\R)*+(\\h+\\S|- )"),
+                new Format("INI or TOML", "\\[.+]"),
+                new Format("XML", "<"),
+                new Format("a script that sets environment variables", "(export|set)\\h+\\w+=|\\$env:"),
+                new Format("JAAS or HOCON", "[\\w.-]+\\s*\\{"),
+                new Format("a certificate or a key", "\\A-----BEGIN"));
+
+        private static final List<Format> OTHER_NAMES = List.of(
+                new Format("Spring's configuration", "spring\\."),
+                new Format("a list of environment variables", "[A-Z][A-Z\\d_]+="));
+
+        /**
+         * @param javaNames the Java client's names for this setting, separated by spaces
+         * @param foreign matches the last letters of its names in librdkafka and in frameworks
+         * @param lines shows the setting for Java, with the file's value in place of %s
+         */
+        private record Setting(String javaNames, String foreign, String lines) {}
+
+        private static final List<Setting> CONNECTION_SETTINGS = List.of(
+                new Setting(
+                        "bootstrap.servers",
+                        "(^|kafka)bootstrap|bootstrapservers?|(^|kafka)brokers|brokerlist",
+                        "'bootstrap.servers=%s'"),
+                new Setting("security.protocol", "securityprotocol", "'security.protocol=%s'"),
+                new Setting("sasl.mechanism", "saslmechanisms?", "'sasl.mechanism=%s'"),
+                new Setting(
+                        "sasl.jaas.config",
+                        "sasl(jaasconfig|(plain)?username)",
+                        "'sasl.jaas.config=org.apache.kafka.common.security.%2$sLoginModule required"
+                                + " username=\"USER\" password=\"PASSWORD\";'"),
+                new Setting(
+                        "ssl.truststore.location ssl.truststore.certificates",
+                        "^sslca(location|file)",
+                        "'ssl.truststore.type=PEM', 'ssl.truststore.location=%s'"),
+                new Setting(
+                        "ssl.keystore.location ssl.keystore.key",
+                        "^ssl(certificatelocation|certfile)",
+                        "'ssl.keystore.type=PEM', 'ssl.keystore.location=FILE_WITH_KEY_AND_CERTIFICATE'"));
+
+        /** @param given the names of the connection's settings that the command line supplies */
+        static Optional<String> findProblem(String text, Properties file, Set<String> given) {
+            String lines = text.replaceAll("\\\\\\R", "");
+            Optional<String> otherSyntax = findFormat(OTHER_SYNTAXES, lines);
+            if (otherSyntax.isPresent() || file.isEmpty()) {
+                return otherSyntax;
+            }
+
+            boolean hasKnownName = file.stringPropertyNames().stream().anyMatch(ClientFile::isKnown);
+            Optional<String> problem = findFormat(OTHER_NAMES, lines)
+                    .filter(format -> !hasKnownName)
+                    .or(() -> findIgnoredSettings(file, given));
+
+            // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
+            if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
+                return Optional.of(
+                        "Kafka knows none of its names. If they belong to a plug-in, add --bootstrap-server");
+            }
+            return problem;
+        }
+
+        private static Optional<String> findFormat(List<Format> formats, String text) {
+            return formats.stream()
+                    .filter(format -> Pattern.compile("(?m)^\\h*(" + format.line + ")")
+                            .matcher(text)
+                            .find())
+                    .map(format -> "it looks like " + format.name + ". Write one Kafka property per line, such as"
+                            + " bootstrap.servers=HOST:PORT")
+                    .findFirst();
+        }
+
+        private static Optional<String> findIgnoredSettings(Properties file, Set<String> given) {
+            Set<String> names = new TreeSet<>(file.stringPropertyNames());
+            names.addAll(given);
+            List<String> unchecked = uncheckedNames(file);
+            boolean isScram =
+                    file.values().stream().anyMatch(value -> value.toString().startsWith("SCRAM-"));
+
+            Map<String, String> linesByName = new LinkedHashMap<>();
+            for (Setting setting : CONNECTION_SETTINGS) {
+                if (Collections.disjoint(names, List.of(setting.javaNames.split(" ")))) {
+                    names.stream()
+                            .filter(name ->
+                                    !unchecked.contains(name) && letters(name).matches(".*(" + setting.foreign + ")"))
+                            .findFirst()
+                            .ifPresent(name -> linesByName.put(
+                                    name,
+                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                }
+            }
+            return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "
+                            + String.join(", ", linesByName.values()))
+                    .filter(problem -> !linesByName.isEmpty());
+        }
+
+        /** Each client's names take time to load, so the most likely ones come first. */
+        private static boolean isKnown(String name) {
+            return AdminClientConfig.configNames().contains(name)
+                    || ProducerConfig.configNames().contains(name)
+                    || ConsumerConfig.configNames().contains(name);
+        }
+
+        static List<String> uncheckedNames(Properties properties) {
+            return List.of(properties.getProperty(UNCHECKED, "").split("[,\\s]+"));
+        }
+
+        static String letters(String name) {
+            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+        }
+    }
+
+    /**
      * The settings of the Kafka clients for one cluster.
      *
      * @param clusterName how an error message refers to the cluster
@@ -5412,9 +5539,19 @@ public class KillNode implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
+                byte[] bytes = TextDecoder.readSmallFile(commandConfig);
+                Properties properties = TextDecoder.parseProperties(bytes);
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
+
+                Set<String> given = new HashSet<>(commandProperties.keySet());
+                if (hasExplicitAddress()) {
+                    given.add("bootstrap.servers");
+                }
+                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, ISO_8859_1));
+                ClientFile.findProblem(text, properties, given).ifPresent(problem -> {
+                    throw new Exit(USAGE, "Cannot use " + commandConfig + ": " + problem + ".");
+                });
                 return properties;
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3e53b7de
+// The formatter notices an edit by this checksum: 9079e1b8
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3338,6 +3338,131 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
+    /**
+     * Finds the reason why a client would ignore a file's settings. Java reads any text as properties, and Kafka skips
+     * the
+     * names that it doesn't know, so a command would act on the local cluster instead.
+     */
+    public static final class ClientFile {
+        /** This property lists the names that aren't mistakes, however much they resemble Kafka's. */
+        static final String UNCHECKED = "kraft-lab.unchecked";
+
+        /** @param line matches the start of a line that reveals the format */
+        private record Format(String name, String line) {}
+
+        /** These formats are refused even if some line happens to be a property. */
+        private static final List<Format> OTHER_SYNTAXES = List.of(
+                new Format("JSON", "(\\[\\s*)?\\{|\"[^\"]+\"\\h*:"),
+                new Format("YAML", "[\\w.-]+:\\h*(#.*)?\\R(\\h*(#.*)?\\R)*+(\\h+\\S|- )"),
+                new Format("INI or TOML", "\\[.+]"),
+                new Format("XML", "<"),
+                new Format("a script that sets environment variables", "(export|set)\\h+\\w+=|\\$env:"),
+                new Format("JAAS or HOCON", "[\\w.-]+\\s*\\{"),
+                new Format("a certificate or a key", "\\A-----BEGIN"));
+
+        private static final List<Format> OTHER_NAMES = List.of(
+                new Format("Spring's configuration", "spring\\."),
+                new Format("a list of environment variables", "[A-Z][A-Z\\d_]+="));
+
+        /**
+         * @param javaNames the Java client's names for this setting, separated by spaces
+         * @param foreign matches the last letters of its names in librdkafka and in frameworks
+         * @param lines shows the setting for Java, with the file's value in place of %s
+         */
+        private record Setting(String javaNames, String foreign, String lines) {}
+
+        private static final List<Setting> CONNECTION_SETTINGS = List.of(
+                new Setting(
+                        "bootstrap.servers",
+                        "(^|kafka)bootstrap|bootstrapservers?|(^|kafka)brokers|brokerlist",
+                        "'bootstrap.servers=%s'"),
+                new Setting("security.protocol", "securityprotocol", "'security.protocol=%s'"),
+                new Setting("sasl.mechanism", "saslmechanisms?", "'sasl.mechanism=%s'"),
+                new Setting(
+                        "sasl.jaas.config",
+                        "sasl(jaasconfig|(plain)?username)",
+                        "'sasl.jaas.config=org.apache.kafka.common.security.%2$sLoginModule required"
+                                + " username=\"USER\" password=\"PASSWORD\";'"),
+                new Setting(
+                        "ssl.truststore.location ssl.truststore.certificates",
+                        "^sslca(location|file)",
+                        "'ssl.truststore.type=PEM', 'ssl.truststore.location=%s'"),
+                new Setting(
+                        "ssl.keystore.location ssl.keystore.key",
+                        "^ssl(certificatelocation|certfile)",
+                        "'ssl.keystore.type=PEM', 'ssl.keystore.location=FILE_WITH_KEY_AND_CERTIFICATE'"));
+
+        /** @param given the names of the connection's settings that the command line supplies */
+        static Optional<String> findProblem(String text, Properties file, Set<String> given) {
+            String lines = text.replaceAll("\\\\\\R", "");
+            Optional<String> otherSyntax = findFormat(OTHER_SYNTAXES, lines);
+            if (otherSyntax.isPresent() || file.isEmpty()) {
+                return otherSyntax;
+            }
+
+            boolean hasKnownName = file.stringPropertyNames().stream().anyMatch(ClientFile::isKnown);
+            Optional<String> problem = findFormat(OTHER_NAMES, lines)
+                    .filter(format -> !hasKnownName)
+                    .or(() -> findIgnoredSettings(file, given));
+
+            // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
+            if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
+                return Optional.of(
+                        "Kafka knows none of its names. If they belong to a plug-in, add --bootstrap-server");
+            }
+            return problem;
+        }
+
+        private static Optional<String> findFormat(List<Format> formats, String text) {
+            return formats.stream()
+                    .filter(format -> Pattern.compile("(?m)^\\h*(" + format.line + ")")
+                            .matcher(text)
+                            .find())
+                    .map(format -> "it looks like " + format.name + ". Write one Kafka property per line, such as"
+                            + " bootstrap.servers=HOST:PORT")
+                    .findFirst();
+        }
+
+        private static Optional<String> findIgnoredSettings(Properties file, Set<String> given) {
+            Set<String> names = new TreeSet<>(file.stringPropertyNames());
+            names.addAll(given);
+            List<String> unchecked = uncheckedNames(file);
+            boolean isScram =
+                    file.values().stream().anyMatch(value -> value.toString().startsWith("SCRAM-"));
+
+            Map<String, String> linesByName = new LinkedHashMap<>();
+            for (Setting setting : CONNECTION_SETTINGS) {
+                if (Collections.disjoint(names, List.of(setting.javaNames.split(" ")))) {
+                    names.stream()
+                            .filter(name ->
+                                    !unchecked.contains(name) && letters(name).matches(".*(" + setting.foreign + ")"))
+                            .findFirst()
+                            .ifPresent(name -> linesByName.put(
+                                    name,
+                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                }
+            }
+            return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "
+                            + String.join(", ", linesByName.values()))
+                    .filter(problem -> !linesByName.isEmpty());
+        }
+
+        /** Each client's names take time to load, so the most likely ones come first. */
+        private static boolean isKnown(String name) {
+            return AdminClientConfig.configNames().contains(name)
+                    || ProducerConfig.configNames().contains(name)
+                    || ConsumerConfig.configNames().contains(name);
+        }
+
+        static List<String> uncheckedNames(Properties properties) {
+            return List.of(properties.getProperty(UNCHECKED, "").split("[,\\s]+"));
+        }
+
+        static String letters(String name) {
+            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+        }
+    }
+
     /** Parses client properties, and points out what a client keeps to itself. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
@@ -3358,6 +3483,9 @@ public class PerfTest implements Callable<Integer> {
         /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
         private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
+        /** Only the value tells this property of AWS Glue's serializer from a slip such as compression=zstd. */
+        private static final String PLUG_IN_SETTINGS = "(?i)compression=(zlib|none)\\s*";
+
         /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
         public static Map<String, String> parse(List<String> pairs) {
             Map<String, String> properties = new LinkedHashMap<>();
@@ -3375,17 +3503,23 @@ public class PerfTest implements Callable<Integer> {
 
         /**
          * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
-         * harmless
-         * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+         * harmless if the right one has the same value, or if the file has the settings of both Java and librdkafka.
          */
         public static void checkSpelling(Properties properties, Consumer<String> warnings) {
-            for (String name : properties.stringPropertyNames()) {
+            Set<String> names = new TreeSet<>(properties.stringPropertyNames());
+            names.removeAll(ClientFile.uncheckedNames(properties));
+            names.removeIf(name -> (name + "=" + properties.get(name)).matches(PLUG_IN_SETTINGS));
+
+            for (String name : names) {
                 String meant = correct(name).orElse(name);
                 if (!properties.get(name).equals(properties.get(meant))) {
                     String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
                     boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
                     if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
-                        throw new Exit(USAGE, message);
+                        throw new Exit(
+                                USAGE,
+                                message + " If a plug-in reads it, also set " + ClientFile.UNCHECKED + "=" + name
+                                        + ".");
                     }
                     warnings.accept(message);
                 }
@@ -3425,15 +3559,11 @@ public class PerfTest implements Callable<Integer> {
             Set<String> known = new TreeSet<>(ProducerConfig.configNames());
             known.addAll(ConsumerConfig.configNames());
             known.addAll(AdminClientConfig.configNames());
-            String written = letters(name);
+            String written = ClientFile.letters(name);
             return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
                     .or(() -> known.stream()
-                            .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
-                            .min(Comparator.comparing(other -> typos(written, letters(other)))));
-        }
-
-        private static String letters(String name) {
-            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+                            .filter(other -> !known.contains(name) && isNearMiss(written, ClientFile.letters(other)))
+                            .min(Comparator.comparing(other -> typos(written, ClientFile.letters(other)))));
         }
 
         /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */
@@ -3853,9 +3983,19 @@ public class PerfTest implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
+                byte[] bytes = TextDecoder.readSmallFile(commandConfig);
+                Properties properties = TextDecoder.parseProperties(bytes);
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
+
+                Set<String> given = new HashSet<>(commandProperties.keySet());
+                if (hasExplicitAddress()) {
+                    given.add("bootstrap.servers");
+                }
+                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, ISO_8859_1));
+                ClientFile.findProblem(text, properties, given).ifPresent(problem -> {
+                    throw new Exit(USAGE, "Cannot use " + commandConfig + ": " + problem + ".");
+                });
                 return properties;
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");

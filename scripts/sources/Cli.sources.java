@@ -4,6 +4,7 @@
 //SOURCES ../lib/core/cli/CapturedLog.java
 //SOURCES ../lib/core/cli/CapturedLogs.java
 //SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/ClientFile.java
 //SOURCES ../lib/core/cli/ConnectionOptions.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java

@@ -1,5 +1,6 @@
 // Generated for scripts/lib/steps/perftest/LoadTest.java by './jbang format'. Do not edit.
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
+//SOURCES ../lib/core/cli/ClientFile.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/ControlCharacters.java
 //SOURCES ../lib/core/cli/EventFile.java

@@ -19,7 +19,7 @@ class SharedClassesTest {
     private static final Pattern NESTED_TYPE = Pattern.compile("(?m)^    public (?:[a-z]+ )+([A-Z][a-z]\\w+)");
 
     private static final String IN_EVERY_SCRIPT =
-            "ArgumentExpander AwakeClock Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
+            "ArgumentExpander AwakeClock ClientFile Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
                     + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
                     + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
                     + " Secrets ShellWords StandardStream TerminalWidth TextDecoder";

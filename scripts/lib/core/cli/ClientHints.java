@@ -34,6 +34,9 @@ public final class ClientHints {
     /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
     private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
+    /** Only the value tells this property of AWS Glue's serializer from a slip such as compression=zstd. */
+    private static final String PLUG_IN_SETTINGS = "(?i)compression=(zlib|none)\\s*";
+
     /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
     public static Map<String, String> parse(List<String> pairs) {
         Map<String, String> properties = new LinkedHashMap<>();
@@ -50,17 +53,22 @@ public final class ClientHints {
 
     /**
      * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
-     * harmless
-     * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+     * harmless if the right one has the same value, or if the file has the settings of both Java and librdkafka.
      */
     public static void checkSpelling(Properties properties, Consumer<String> warnings) {
-        for (String name : properties.stringPropertyNames()) {
+        Set<String> names = new TreeSet<>(properties.stringPropertyNames());
+        names.removeAll(ClientFile.uncheckedNames(properties));
+        names.removeIf(name -> (name + "=" + properties.get(name)).matches(PLUG_IN_SETTINGS));
+
+        for (String name : names) {
             String meant = correct(name).orElse(name);
             if (!properties.get(name).equals(properties.get(meant))) {
                 String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
                 boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
                 if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
-                    throw new Exit(USAGE, message);
+                    throw new Exit(
+                            USAGE,
+                            message + " If a plug-in reads it, also set " + ClientFile.UNCHECKED + "=" + name + ".");
                 }
                 warnings.accept(message);
             }
@@ -97,15 +105,11 @@ public final class ClientHints {
         Set<String> known = new TreeSet<>(ProducerConfig.configNames());
         known.addAll(ConsumerConfig.configNames());
         known.addAll(AdminClientConfig.configNames());
-        String written = letters(name);
+        String written = ClientFile.letters(name);
         return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
                 .or(() -> known.stream()
-                        .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
-                        .min(Comparator.comparing(other -> typos(written, letters(other)))));
-    }
-
-    private static String letters(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+                        .filter(other -> !known.contains(name) && isNearMiss(written, ClientFile.letters(other)))
+                        .min(Comparator.comparing(other -> typos(written, ClientFile.letters(other)))));
     }
 
     /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */

@@ -1,5 +1,6 @@
 package scripts.lib.core.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
@@ -217,9 +218,19 @@ public class ConnectionOptions {
     /** Kafka's config providers replace placeholders such as ${env:NAME}. */
     Properties readCommandConfig() {
         try {
-            Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
+            byte[] bytes = TextDecoder.readSmallFile(commandConfig);
+            Properties properties = TextDecoder.parseProperties(bytes);
             properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
             properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
+
+            Set<String> given = new HashSet<>(commandProperties.keySet());
+            if (hasExplicitAddress()) {
+                given.add("bootstrap.servers");
+            }
+            String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, ISO_8859_1));
+            ClientFile.findProblem(text, properties, given).ifPresent(problem -> {
+                throw new Exit(USAGE, "Cannot use " + commandConfig + ": " + problem + ".");
+            });
             return properties;
         } catch (IOException | IllegalArgumentException e) {
             throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");

@@ -18,7 +18,7 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
             return Optional.of(new NamedCluster(options.bootstrapServer, "--bootstrap-server", true));
         }
 
-        Optional<String> inFile = readAddresses(options);
+        Optional<String> inFile = readAddresses(common);
         if (inFile.isPresent()) {
             boolean isTyped = common.isTyped("--command-config");
             String origin = isTyped ? "--command-config" : "KAFKA_COMMAND_CONFIG";
@@ -43,7 +43,8 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
                         cluster.describe(), command));
     }
 
-    private static Optional<String> readAddresses(ConnectionOptions options) {
+    private static Optional<String> readAddresses(Cli.Common common) {
+        ConnectionOptions options = common.options;
         if (options.commandConfig == null || options.commandConfig.equals(Path.of(""))) {
             return Optional.empty();
         }
@@ -51,7 +52,11 @@ public record NamedCluster(String addresses, String origin, boolean isTyped) {
         try {
             return Optional.ofNullable(options.readCommandConfig().getProperty("bootstrap.servers"));
         } catch (Cli.Exit unreadable) {
-            // A command that needs the file reports this when it connects.
+            if (common.hasChosenClientFile()) {
+                throw unreadable;
+            }
+
+            // A command that needs the variable's file reports this when it connects.
             return Optional.empty();
         }
     }

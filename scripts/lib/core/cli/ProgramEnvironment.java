@@ -47,13 +47,13 @@ public final class ProgramEnvironment {
     }
 
     private static Optional<String> findObjection(Session tested, Path file) {
-        ConnectionOptions reader = new Cli.Common().options;
-        reader.commandConfig = file;
+        Cli.Common reader = new Cli.Common();
+        reader.useOnly(tested.addresses(), file);
         Properties settings;
         try {
-            settings = reader.readCommandConfig();
+            settings = reader.options.readCommandConfig();
         } catch (Cli.Exit unreadable) {
-            return Optional.of("that file can't be read, and may name another cluster");
+            return Optional.of("that file can't be read as client properties, and may name another cluster");
         }
 
         boolean isUsed =

@@ -70,7 +70,8 @@ class ClientHintsTest {
     @Test
     void eachWayToGiveItIsRefused(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("client.properties"), "linger=50");
-        String warning = "The Kafka client has no property linger. Did you mean linger.ms?\n";
+        String warning = "The Kafka client has no property linger. Did you mean linger.ms?"
+                + " If a plug-in reads it, also set kraft-lab.unchecked=linger.\n";
         String perf = "--topic t --num-records 1 --throughput 1 --record-size 1 -b localhost:1";
         assertRefuses(warning, TestCluster.run(PerfTest::run, (perf + " --command-config " + file).split(" ")));
         assertRefuses(warning, TestCluster.run(PerfTest::run, (perf + " --command-property linger=50").split(" ")));
@@ -90,6 +91,26 @@ class ClientHintsTest {
                 List.of("The Kafka client has no property sasl.username. Did you mean sasl.jaas.config?"), warnings);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        compression=ZLIB dataFormat=AVRO                    | true
+        compression=NONE compression.type=lz4               | true
+        compression=zstd                                    | false
+        compression=GZIP                                    | false
+        linger=5 clientId=a kraft-lab.unchecked=linger,clientId | true
+        linger=5 clientId=a kraft-lab.unchecked=clientId    | false
+        """)
+    void acceptsThePropertiesOfAPlugIn(String pairs, boolean isAccepted) {
+        Properties properties = new Properties();
+        properties.putAll(ClientHints.parse(List.of(pairs.split(" "))));
+
+        if (isAccepted) {
+            ClientHints.checkSpelling(properties, warning -> fail(warning));
+        } else {
+            assertThrows(Cli.Exit.class, () -> ClientHints.checkSpelling(properties, warning -> {}));
+        }
+    }
+
     private static void assertRefuses(String warning, TestCluster.Run run) {
         assertEquals(Cli.USAGE, run.code(), run.toString());
         assertEquals(2, run.err().split(Pattern.quote(warning), -1).length, run.err());
@@ -98,8 +119,7 @@ class ClientHintsTest {
     @Test
     void aMissingLoginIsAnsweredWithTheWayThatWorks(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(
-                folder.resolve("client.properties"),
-                "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b\n");
+                folder.resolve("client.properties"), "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n");
         try (ReachTest.Planted port = new ReachTest.Planted(ReachTest.Kind.SASL)) {
             TestCluster.Run run =
                     TestCluster.run(FindController::run, "-b", port.address(), "--command-config", "" + file);

@@ -40,6 +40,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.perf.Consumption;
 import scripts.lib.clients.perf.TopicRun;
 import scripts.lib.core.cli.ByteSize;
@@ -328,8 +329,9 @@ public class ConsumerPerf implements Callable<Integer> {
         Map<String, String> overrides = ClientHints.parse(options.commandProperties);
         common.options.connectWith(overrides);
         Properties properties = common.client();
-        // They are of the application that the file is for: in its group, a second run would have nothing to read.
-        properties.keySet().removeAll(Set.of("group.id", "auto.offset.reset"));
+        if (options.group == null && !overrides.containsKey("group.id")) {
+            GroupSettings.requireNoGroupIn(properties);
+        }
         boolean given = common.spec.commandLine().getParseResult().hasMatchedOption("--bootstrap-server");
         properties.putAll(overrides);
         ClientHints.checkSpelling(properties, common::sayOnce);

@@ -153,6 +153,9 @@ public class FailoverMatrix implements Callable<Integer> {
 
         if (choice.hasPrograms()) return comparePrograms();
         if (choice.program().isPresent()) choice.program().get().requireProgram();
+        if (common.hasChosenClientFile()) {
+            choice.follow(common.fileProperties());
+        }
         if (list) {
             givenTimeouts().forEach(given -> cells(given).forEach(common.out::println));
             return Cli.OK;
@@ -273,6 +276,8 @@ public class FailoverMatrix implements Callable<Integer> {
     private void runMissing(MatrixRounds rounds, Terminal screen) throws Exception {
         Optional<NodeRuntime> found = cluster.find();
         if (found.isPresent()) {
+            // The file in KAFKA_COMMAND_CONFIG applies only to a cluster that was already running.
+            choice.follow(common.fileProperties());
             requirePossible(found.get(), choice.faults());
             cluster.use(found.get());
             folder.requireSame("cluster", cluster.identity());

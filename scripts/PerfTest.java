@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 9079e1b8
+// The formatter notices an edit by this checksum: 4c1d84bd
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -540,7 +540,8 @@ public class PerfTest implements Callable<Integer> {
 
             Reader() {
                 String isolation = isTransactional ? "read_committed" : "read_uncommitted";
-                var config = clients.propertiesWith(Map.of("enable.auto.commit", false, "isolation.level", isolation));
+                var config = clients.propertiesWith(Map.of("enable.auto.commit", false));
+                config.putIfAbsent("isolation.level", isolation);
                 config.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
                 consumer = Clients.create(connector::consumer, config);
             }

@@ -13,6 +13,8 @@
 package scripts;
 
 import java.io.*;
+import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.*;
 import picocli.CommandLine.*;
 import scripts.lib.clients.group.GroupSettings;
@@ -62,7 +64,15 @@ public class ResilientConsumer implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         GroupSettings settings = options.toSettings();
-        common.options.connectWith(ClientHints.parse(settings.commandProperties));
+        Map<String, String> overrides = ClientHints.parse(settings.commandProperties);
+        common.options.connectWith(overrides);
+
+        Properties file = common.fileProperties();
+        if (!common.isTyped("--group")) {
+            GroupSettings.requireNoGroupIn(file);
+        }
+        file.keySet().removeAll(overrides.keySet());
+        settings.follow(file, common::isTyped);
         return new ProcessingGroup(settings, common, common).run();
     }
 }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c80f8414
+// The formatter notices an edit by this checksum: 847fecf0
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -133,16 +133,18 @@ public class ResilientProducer implements Callable<Integer> {
         @Option(
                 names = "--acks",
                 paramLabel = "0|1|all",
-                description = "The acks setting of the producer (default: all). As in Kafka, -1 means all.")
-        String acks = "all";
+                description = "The acks setting of the producer (default: the value in --command-config, or else all)."
+                        + " As in Kafka, -1 means all.")
+        String acks;
 
         @Option(
                 names = "--mode",
                 paramLabel = "resilient|naive",
                 description =
                         "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
-                                + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself"
-                                + " resends a record after an error or a timeout, which can create duplicates.")
+                                + " retries, with idempotence unless its properties prevent that. In naive mode, the"
+                                + " command itself resends a record after an error or a timeout, which can create"
+                                + " duplicates.")
         SendSettings.Mode mode = SendSettings.Mode.RESILIENT;
 
         @Option(
@@ -230,19 +232,19 @@ public class ResilientProducer implements Callable<Integer> {
             public static final Duration FOREVER = Duration.ofDays(36_500);
         }
 
-        public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
+        /** @param overrides the properties that the options set, which replace those in the user's file */
+        public record Delivery(Mode mode, Duration sendTimeout, Map<String, String> overrides) {
             /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
             public EffectiveSettings resolve(Clients clients) {
-                Properties properties = clients.propertiesWith(Map.of("acks", acks));
-                if (mode == Mode.RESILIENT) {
-                    properties.remove("enable.idempotence");
-                } else {
+                Properties properties = clients.propertiesWith(Map.of());
+                // Kafka would reject the file's idempotence beside an option that chooses weaker acks.
+                if (mode == Mode.NAIVE
+                        || !Acks.nameOf(overrides.getOrDefault("acks", "all")).equals("all")) {
                     properties.put("enable.idempotence", "false");
                 }
                 properties.putAll(overrides);
 
-                // In a transaction, the commit would decide which records count as written.
-                properties.remove("transactional.id");
+                requireNoTransactions(properties);
                 properties.put("key.serializer", StringSerializer.class.getName());
                 properties.put("value.serializer", StringSerializer.class.getName());
 
@@ -255,6 +257,14 @@ public class ResilientProducer implements Callable<Integer> {
                         Acks.nameOf(parsed.getString("acks")),
                         parsed.getBoolean("enable.idempotence"),
                         offerTimeoutMs);
+            }
+        }
+
+        /** In a transaction, the commit would decide which records count as written. */
+        public static void requireNoTransactions(Properties properties) {
+            if (properties.containsKey("transactional.id")) {
+                throw new Exit(
+                        USAGE, "This producer doesn't use transactions. Remove transactional.id from its properties.");
             }
         }
 
@@ -1149,7 +1159,11 @@ public class ResilientProducer implements Callable<Integer> {
 
         var pace = new SendSettings.Pace(rate, count, duration, producers);
         var overrides = ClientHints.parse(producer.commandProperties);
-        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        if (producer.acks != null) {
+            overrides.putIfAbsent("acks", producer.acks);
+        }
+
+        var delivery = new SendSettings.Delivery(producer.mode, producer.sendTimeout, overrides);
         var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
         var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
         return new SendSettings(topic, pace, delivery, identity, ledgerFile);
@@ -1161,7 +1175,7 @@ public class ResilientProducer implements Callable<Integer> {
         Clients clients = connection.resolve();
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
-        warnAboutSurprises(clients, delivery);
+        warnIfIdempotenceIsOff(delivery.resolve(clients));
 
         // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides());
@@ -1174,24 +1188,9 @@ public class ResilientProducer implements Callable<Integer> {
         return effective;
     }
 
-    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
-        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
-        var used = new TreeMap<>(
-                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
-        used.keySet().removeAll(delivery.overrides().keySet());
-        used.forEach((name, value) -> {
-            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-                output.say(
-                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
-                                + " --command-property.",
-                        name, value);
-            }
-        });
-
-        if (delivery.mode() == SendSettings.Mode.RESILIENT
-                && effective.acks().equals("all")
-                && "false".equals(used.get("enable.idempotence"))) {
+    private void warnIfIdempotenceIsOff(SendSettings.EffectiveSettings effective) {
+        boolean isChosen = effective.properties().containsKey("enable.idempotence");
+        if (!isChosen && !effective.isIdempotent() && effective.acks().equals("all")) {
             output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
         }
     }

@@ -1,5 +1,8 @@
 // Generated for scripts/ConsumerPerf.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
+//SOURCES ../lib/clients/group/GroupProtocol.java
+//SOURCES ../lib/clients/group/GroupSettings.java
+//SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/perf/Consumption.java
 //SOURCES ../lib/clients/perf/RebalanceClock.java
 //SOURCES ../lib/clients/perf/RecordCheck.java

@@ -52,6 +52,7 @@
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
+//SOURCES ../lib/experiments/workload/ProducerFile.java
 //SOURCES ../lib/experiments/workload/UserGroup.java
 //SOURCES ../lib/options/checks/StoredOptions.java
 //SOURCES ../lib/steps/createtopic/Creator.java

@@ -54,6 +54,7 @@
 //SOURCES ../lib/experiments/lab/Evidence.java
 //SOURCES ../lib/experiments/lab/LabCharts.java
 //SOURCES ../lib/experiments/lab/LabChecks.java
+//SOURCES ../lib/experiments/lab/LabClients.java
 //SOURCES ../lib/experiments/lab/LabClusterState.java
 //SOURCES ../lib/experiments/lab/LabConclusion.java
 //SOURCES ../lib/experiments/lab/LabConsumers.java
@@ -89,6 +90,7 @@
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
+//SOURCES ../lib/experiments/workload/ProducerFile.java
 //SOURCES ../lib/experiments/workload/TransactionalProducer.java
 //SOURCES ../lib/experiments/workload/UserGroup.java
 //SOURCES ../lib/options/checks/GuaranteeOption.java

@@ -67,9 +67,7 @@ class ConsumerPerfTest {
         TestCluster.healthy();
         TestCluster.createTopic("consumed", "--partitions", "3");
         load("consumed", RECORDS);
-        Files.writeString(
-                folder.resolve("client.properties"),
-                "max.poll.records=400\ngroup.id=theirs\nauto.offset.reset=latest\n");
+        Files.writeString(folder.resolve("client.properties"), "max.poll.records=400\n");
     }
 
     private static void load(String topic, int records) {
@@ -165,6 +163,15 @@ class ConsumerPerfTest {
     }
 
     // ---- What Apache's tool gets wrong, or does not see ----
+
+    @Test
+    void theOffsetResetInTheFileApplies() throws Exception {
+        Files.writeString(folder.resolve("none.properties"), "group.id=theirs\nauto.offset.reset=none\n");
+
+        TestCluster.Run run = ours(ALL + "--command-config {d}/none.properties --group without-offsets");
+
+        assertTrue(run.code() != Cli.OK && run.err().contains("no reset policy"), run.toString());
+    }
 
     /** Another member of the group holds up the rebalance until it polls again. */
     @Test

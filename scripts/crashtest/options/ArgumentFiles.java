@@ -64,20 +64,6 @@ public final class ArgumentFiles {
                         + " command.");
     }
 
-    /** Quotes an argument for a file, if necessary. The result is one line, and means the same on every system. */
-    static String quote(String argument) {
-        if (argument.matches("[^\\s'\"#\\\\$`]+")) {
-            return argument;
-        }
-
-        String escaped = argument.replace("\\", "\\\\")
-                .replace("'", "\\'")
-                .replace("\n", "\\n")
-                .replace("\r", "\\r")
-                .replace("\t", "\\t");
-        return (escaped.equals(argument) ? "'" : "$'") + escaped + "'";
-    }
-
     private static List<String> read(Path file) {
         return ArgumentExpander.readFile(file, text -> EarlierArgumentFile.convert(file, text));
     }

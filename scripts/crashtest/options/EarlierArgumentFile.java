@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import scripts.lib.core.cli.ShellWords;
 
 /**
  * Opens the crash-test.args of runs from before 0.9.0. Those releases wrote escapes inside single quotes, and left a
@@ -46,6 +47,6 @@ final class EarlierArgumentFile {
 
     private static String requote(MatchResult token) {
         String argument = token.group("plain") != null ? token.group("plain") : token.group("quoted");
-        return argument == null ? token.group() : ArgumentFiles.quote(argument.translateEscapes());
+        return argument == null ? token.group() : ShellWords.quoteForFile(argument.translateEscapes());
     }
 }

@@ -16,6 +16,7 @@ import scripts.crashtest.history.OutputRoles;
 import scripts.crashtest.input.TemplateInput;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
+import scripts.lib.core.cli.ShellWords;
 import scripts.lib.experiments.scenario.TypedOptions;
 
 /** Writes the options that fit an observed application, as the text of an @FILE. */
@@ -93,7 +94,7 @@ public final class FoundOptions {
 
     private String toLine(String... arguments) {
         return ProgramSecrets.hideInArguments(secrets, List.of(arguments)).stream()
-                .map(ArgumentFiles::quote)
+                .map(ShellWords::quoteForFile)
                 .collect(Collectors.joining(" "));
     }
 

@@ -130,12 +130,25 @@ class GroupMember implements Runnable {
         }
     }
 
-    void consume() throws Exception {
+    /** Returns the group's properties with this member's own additions. */
+    Map<String, Object> consumerProperties() {
         Map<String, Object> properties = new HashMap<>(settings.clients.consumer);
-        properties.put("interceptor.classes", List.of(CommitWitness.class.getName()));
+        properties.merge(
+                "interceptor.classes",
+                CommitWitness.class.getName(),
+                (given, own) -> given.toString().isBlank() ? own : given + "," + own);
         properties.put(CommitWitness.MEMBER, this);
+
+        // Static members with the same ID would fence each other.
+        properties.computeIfPresent(
+                "group.instance.id", (name, given) -> given.toString().strip() + "-" + id);
         properties.putIfAbsent("client.id", id);
         properties.putIfAbsent("allow.auto.create.topics", false); // it may be deleted meanwhile
+        return properties;
+    }
+
+    void consume() throws Exception {
+        Map<String, Object> properties = consumerProperties();
         try (var created = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
                 Processing processing = mode.apply(this)) {
             consumer = created;

@@ -12,6 +12,7 @@ public enum GroupProtocol {
             "partition.assignment.strategy",
             "group.remote.assignor",
             "group.protocol",
+            "group.instance.id",
             "auto.offset.reset",
             "enable.auto.commit",
             "isolation.level",
@@ -23,13 +24,9 @@ public enum GroupProtocol {
         this.refused = List.of(refused);
     }
 
-    /**
-     * Removes what a file has for an application's consumer and members of this protocol cannot have: their clients
-     * refuse it, and of members with the same group.instance.id only one stays in the group.
-     */
+    /** Removes the properties that the clients of this protocol reject. */
     void removeForeign(Properties properties) {
         properties.keySet().removeAll(refused);
-        properties.remove("group.instance.id");
     }
 
     @Override

@@ -3,6 +3,8 @@ package scripts.lib.clients.group;
 import java.io.File;
 import java.time.Duration;
 import java.util.*;
+import java.util.function.Predicate;
+import scripts.lib.core.cli.Cli;
 
 /** What a group processes, how, and for how long. */
 public final class GroupSettings {
@@ -43,4 +45,49 @@ public final class GroupSettings {
     public List<String> commandProperties = List.of();
 
     public String member;
+
+    /**
+     * Replaces the defaults with the settings in the user's file.
+     *
+     * @param isChosen tells whether an option of resilient-consumer, such as --mode, has decided its setting
+     */
+    public void follow(Properties file, Predicate<String> isChosen) {
+        if (!isChosen.test("--protocol")) {
+            protocol = protocolIn(file).orElse(protocol);
+        }
+        if (!isChosen.test("--isolation")) {
+            isolation = find(file, "isolation.level", Isolation.values()).orElse(isolation);
+        }
+
+        // A share group has no offsets to commit.
+        boolean commitsAutomatically =
+                find(file, "enable.auto.commit", true, false).orElse(false);
+        if (commitsAutomatically && !isChosen.test("--mode") && protocol != GroupProtocol.SHARE) {
+            mode = ProcessingMode.AUTO_COMMIT;
+        }
+    }
+
+    public static Optional<GroupProtocol> protocolIn(Properties file) {
+        return find(file, "group.protocol", GroupProtocol.CLASSIC, GroupProtocol.CONSUMER);
+    }
+
+    /** A test that joined the application's group would take its partitions, and commit past its records. */
+    public static void requireNoGroupIn(Properties file) {
+        Cli.require(
+                !file.containsKey("group.id"),
+                "The client properties have group.id=" + file.get("group.id") + ", and joining that group would move"
+                        + " its offsets. Choose that group or another one with --group.");
+    }
+
+    @SafeVarargs
+    private static <T> Optional<T> find(Properties file, String name, T... choices) {
+        return Optional.ofNullable(file.getProperty(name)).map(value -> {
+            for (T choice : choices) {
+                if (choice.toString().equalsIgnoreCase(value.strip())) {
+                    return choice;
+                }
+            }
+            throw new Cli.Exit(Cli.USAGE, name + " must be " + choices[0] + " or " + choices[1] + ".");
+        });
+    }
 }

@@ -207,7 +207,7 @@ public final class ProcessingGroup {
     }
 
     private GroupMember newMember(String id) throws IOException {
-        var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(connection.client("acks", "all")));
+        var clients = new GroupMember.Clients(consumerProperties(), Utils.propsToMap(connection.client()));
         var settings =
                 new GroupMember.Settings(options.topic, options.group, options.outputTopic, options.work, clients);
         GroupMember.Notes notes = new GroupMember.Notes(options.ledgerFile, this::emit);

@@ -31,6 +31,9 @@ final class TransactionalCopy implements GroupMember.Processing {
     private Producer<byte[], byte[]> begun() {
         Map<String, Object> properties = new HashMap<>(member.settings.clients().producer());
         properties.put("transactional.id", member.settings.group() + "-" + member.id);
+
+        // The user has chosen transactions, which need both of these settings.
+        properties.putAll(Map.of("acks", "all", "enable.idempotence", true));
         var begun = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
         member.retry(begun::initTransactions);
         return begun;

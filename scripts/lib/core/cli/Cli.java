@@ -217,6 +217,12 @@ public class Cli extends ExitCodes {
             return options.resolve();
         }
 
+        /** Returns only the properties in the user's file. Unlike {@link #clients}, this doesn't choose a cluster. */
+        public Properties fileProperties() {
+            boolean hasFile = options.commandConfig != null && !options.commandConfig.equals(Path.of(""));
+            return hasFile ? options.readCommandConfig() : new Properties();
+        }
+
         @Override
         public Duration timeout() {
             return options.timeout;

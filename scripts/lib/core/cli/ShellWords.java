@@ -59,6 +59,20 @@ public final class ShellWords {
         return arguments;
     }
 
+    /** Quotes an argument for a file, if necessary. The result is one line, and means the same on every system. */
+    public static String quoteForFile(String argument) {
+        if (argument.matches("[^\\s'\"#\\\\$`]+")) {
+            return argument;
+        }
+
+        String escaped = argument.replace("\\", "\\\\")
+                .replace("'", "\\'")
+                .replace("\n", "\\n")
+                .replace("\r", "\\r")
+                .replace("\t", "\\t");
+        return (escaped.equals(argument) ? "'" : "$'") + escaped + "'";
+    }
+
     /** The message quotes no word, because any of them could be a password. */
     private static void refuse(boolean isWrong, String text, Matcher token, String problem) {
         if (isWrong) {

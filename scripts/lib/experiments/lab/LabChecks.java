@@ -210,7 +210,8 @@ public final class LabChecks {
 
     private void checkLoad() throws Exception {
         journal.begin(journal.text("check-load.title"), "check-delivery load-ledger.jsonl");
-        journal.ask("check-load.question");
+        boolean isAcksAll = verdict.loadAcks.equals("all");
+        journal.ask(isAcksAll ? "check-load.question-acks-all" : "check-load.question");
         LoadVerdict load = DeliveryCheck.checkLoad(
                         ResultWriter.recordingIn(connection("check-delivery")),
                         List.of(file("load-ledger.jsonl")),
@@ -226,7 +227,12 @@ public final class LabChecks {
                 load.lost(),
                 load.count(Anomaly.UNSEEN),
                 load.count(Anomaly.EXPIRED));
-        String meaning = journal.text("check-load." + load.verdict(), String.join("; ", load.incomplete()));
+        String key = "check-load." + load.verdict();
+        if (isAcksAll && key.equals("check-load.pass")) {
+            key = "check-load.pass-acks-all";
+        }
+
+        String meaning = journal.text(key, String.join("; ", load.incomplete()));
         journal.end((meaning + " " + verdict.describeCauses(load.reasons(), journal.words)).strip());
     }
 

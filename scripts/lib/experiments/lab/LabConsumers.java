@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupHistory;
@@ -86,19 +88,24 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     }
 
     private void beginOwn() throws Exception {
-        String session = " --command-property " + BuiltInGroup.SESSION_TIMEOUT_PROPERTY;
+        Properties file = cluster.session.client();
+        GroupSettings options = new GroupSettings();
+        options.follow(file, option -> false);
+        options.commandProperties = BuiltInGroup.shortSession(options.protocol, file);
+
+        String session = options.commandProperties.stream()
+                .map(" --command-property "::concat)
+                .collect(Collectors.joining());
         String command = "resilient-consumer --group " + name + " --members " + MEMBERS
                 + (usesProcesses ? " --processes" : "") + " --ledger consumers.jsonl";
         journal.begin(journal.text("consumers.title"), command + session);
         journal.ask("consumers.question");
         sayOtherName();
-        GroupSettings options = new GroupSettings();
         options.topic = topic;
         options.group = name;
         options.members = MEMBERS;
         options.processes = usesProcesses;
         options.ledgerFile = ledger.toFile();
-        options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);
         group = new BuiltInGroup(cluster, options, journal::record);
         group.start(background);
         journal.say(usesProcesses ? "consumers.assigned" : "consumers.assigned-threads", group.partitions());

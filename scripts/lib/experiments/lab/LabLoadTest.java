@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -12,6 +13,7 @@ import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.steps.perftest.Connector;
 import scripts.lib.steps.perftest.Formats;
 import scripts.lib.steps.perftest.LoadEvents;
@@ -23,9 +25,12 @@ import scripts.lib.steps.perftest.LoadTest;
 public final class LabLoadTest {
     static final String TOPIC = "test_topic";
 
+    static final String DEFAULT_ACKS = "1";
+
     private static final int UNTHROTTLED = -1;
     private static final int RECORD_BYTES = 1000;
-    private static final List<String> PRODUCER_PROPERTIES = List.of("batch.size=16384", "acks=1", "linger.ms=50");
+    private static final List<String> DEFAULT_PROPERTIES =
+            List.of("batch.size=16384", "acks=" + DEFAULT_ACKS, "linger.ms=50");
     private static final String LATENCY_LOG = "perf.hlog";
     private static final String LEDGER = "load-ledger.jsonl";
 
@@ -42,14 +47,25 @@ public final class LabLoadTest {
         this.folder = folder;
     }
 
+    /** Returns the lab's own properties that leave the user's file in effect. Idempotence needs acks=all. */
+    static List<String> propertiesBeside(Properties file) {
+        return DEFAULT_PROPERTIES.stream()
+                .filter(pair -> !file.containsKey(pair.split("=")[0]))
+                .filter(pair ->
+                        !pair.startsWith("acks=") || ProducerFile.acksIn(file).isEmpty())
+                .toList();
+    }
+
     public void run(long records) throws Exception {
+        List<String> properties = propertiesBeside(cluster.session.client());
         String options = "--topic " + TOPIC + " --num-records " + records + " --throughput " + UNTHROTTLED
-                + " --record-size " + RECORD_BYTES + " --command-property " + String.join(" ", PRODUCER_PROPERTIES);
+                + " --record-size " + RECORD_BYTES
+                + (properties.isEmpty() ? "" : " --command-property " + String.join(" ", properties));
         journal.begin(
                 journal.text("load.title"), "perf " + options + " --hdr-log " + LATENCY_LOG + " --ledger " + LEDGER);
         journal.ask("load.question");
 
-        LoadSummary summary = send(records);
+        LoadSummary summary = send(records, properties);
         journal.line(Formats.summaryLine(summary, ""));
         if (summary.failed() > 0) {
             journal.say("load.failed", summary.failed());
@@ -62,10 +78,10 @@ public final class LabLoadTest {
         journal.end(journal.text("load.means", summary.recordsPerSec(), summary.mbPerSec()));
     }
 
-    private LoadSummary send(long records) throws Exception {
+    private LoadSummary send(long records, List<String> properties) throws Exception {
         Session connection = cluster.connection("perf", cluster.session.err(), journal::record);
         Clients clients = connection.clients();
-        clients.properties().putAll(ClientHints.parse(PRODUCER_PROPERTIES));
+        clients.properties().putAll(ClientHints.parse(properties));
         ClientHints.checkSpelling(clients.properties(), connection::say);
 
         LoadSettings settings = settings(records);

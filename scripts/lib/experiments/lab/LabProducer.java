@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.*;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.workload.AckHistory;
 import scripts.lib.experiments.workload.BuiltInProducer;
+import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
@@ -75,18 +77,23 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
 
     private void beginOwn() throws Exception {
         double rate = config.rate;
-        boolean isSafe = config.acks.equals("all");
-        String options = "--rate " + LabJournal.plain(rate) + (isSafe ? "" : " --acks " + config.acks);
+        Properties file = cluster.session.client();
+        boolean isIdempotent = ProducerFile.isIdempotent(file, config.acks);
+        boolean isDefault = config.acks.equals(ProducerFile.acksIn(file).orElse("all"));
+        String options = "--rate " + LabJournal.plain(rate) + (isDefault ? "" : " --acks " + config.acks);
         String command = "resilient-producer " + options + " --ledger ledger.jsonl";
         journal.begin(journal.text("producer.title"), command);
         journal.ask("producer.question");
         BuiltInProducer own = new BuiltInProducer(
-                cluster, new BuiltInProducer.Load(TOPIC, rate, ledger, config.acks, isSafe, config.isWitnessed));
+                cluster, new BuiltInProducer.Load(TOPIC, rate, ledger, config.acks, isIdempotent, config.isWitnessed));
         own.runId = journal.identity.runId();
         client = own;
         client.start(background);
-        String each = isSafe ? "producer.each" : "producer.each-acks-1";
-        journal.say(each, LabJournal.plain(1000 / rate), client.partitions());
+        String withoutIdempotence = config.acks.equals("all") ? "producer.each-acks-all" : "producer.each-acks-1";
+        journal.say(
+                isIdempotent ? "producer.each" : withoutIdempotence,
+                LabJournal.plain(1000 / rate),
+                client.partitions());
         journal.end(journal.text("producer.means"));
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.checks.delivery.Diagnosis;
@@ -41,6 +42,7 @@ import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioTargets;
+import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.options.checks.StoredOptions;
@@ -176,13 +178,21 @@ public final class LabRun extends RecordedRun {
             FoundCluster.announce(common, words, StandardStream.isTerminal(common.err));
         }
 
+        // An embedded cluster replaces the user's file with its own.
+        Properties file = runtime == RuntimeKind.EMBEDDED ? new Properties() : common.fileProperties();
+        LabClients.checkProducers(file);
+        if (userGroup == null) {
+            LabClients.checkGroup(file);
+        }
+        verdict.loadAcks = ProducerFile.acksIn(file).orElse(LabLoadTest.DEFAULT_ACKS);
+
         LabFolder directory = output.directory == null
                 ? LabFolder.create(Clock.systemDefaultZone(), FILES)
                 : new LabFolder(output.directory, FILES);
         open(directory, words, () -> prepareCluster(words), TOPICS, List.of(LOAD, CRITICAL));
         journal.identity = LabIdentity.forNewRun(choice.mystery.student());
         prepareScreen();
-        prepareWorkloads(userProducer, userGroup);
+        prepareWorkloads(userProducer, userGroup, file);
     }
 
     private LabScenario readScenario(Messages words, ClusterRoles roles) {
@@ -281,8 +291,12 @@ public final class LabRun extends RecordedRun {
         }
     }
 
-    private void prepareWorkloads(ProgramCommand userProducer, ProgramCommand userGroup) {
-        String usualAcks = riddle != null && userProducer == null ? riddle.acks() : "all";
+    private void prepareWorkloads(ProgramCommand userProducer, ProgramCommand userGroup, Properties file) {
+        String usualAcks = "all";
+        if (userProducer == null) {
+            usualAcks = riddle == null ? ProducerFile.acksIn(file).orElse(usualAcks) : riddle.acks();
+        }
+
         verdict.acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
         var config = new LabProducer.Config(userProducer, choice.rate, verdict.acks, scenario.needsWitness());
         producer = new LabProducer(rig, config, folder.file("ledger.jsonl"), background);

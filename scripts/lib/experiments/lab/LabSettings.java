@@ -31,7 +31,8 @@ public final class LabSettings {
             names = "--acks",
             converter = Acks.class,
             paramLabel = "1|all",
-            description = "Use this acks setting in the built-in producer (default: all).")
+            description = "Use this acks setting in the built-in producer (default: the one in"
+                    + " --command-config, or else all).")
     public String acks;
 
     @Option(

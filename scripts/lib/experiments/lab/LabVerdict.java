@@ -62,6 +62,8 @@ public final class LabVerdict extends RunVerdict {
     /** Of the lab's own producer; those of a program are in its verdicts. */
     String acks = "all";
 
+    String loadAcks = LabLoadTest.DEFAULT_ACKS;
+
     LabDelivery delivery;
     /** Whether what a program of the user's own says to be stored is there; null: it was not asked. */
     ReportedVerdict word;
@@ -244,7 +246,7 @@ public final class LabVerdict extends RunVerdict {
         return advice().describe(causes, words);
     }
 
-    /** The load test uses acks=1, so only the producer's losses can contradict advice. */
+    /** By default, the load test uses acks=1, so only the producer's losses can contradict advice. */
     private RunAdvice advice() {
         return delivery == null ? new RunAdvice(List.of()) : delivery.advice();
     }
@@ -342,7 +344,7 @@ public final class LabVerdict extends RunVerdict {
     private EventFields loadFields(Messages words) {
         EventFields fields = new EventFields()
                 .with("topic", LabLoadTest.TOPIC)
-                .with("acks", "1")
+                .with("acks", loadAcks)
                 .with("verdict", load.verdict())
                 .with("acknowledged", load.counts().acknowledged())
                 .with("found", load.counts().found());

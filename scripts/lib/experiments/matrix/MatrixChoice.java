@@ -5,16 +5,20 @@ import static scripts.lib.experiments.matrix.Setting.*;
 
 import java.time.Duration;
 import java.util.*;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.kafka.Acks;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
+import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.steps.resilientproducer.SendSettings;
 
 /** The options that choose the combinations and the runs. */
 public final class MatrixChoice {
@@ -49,7 +53,8 @@ public final class MatrixChoice {
             converter = Acks.class,
             split = ",",
             paramLabel = "0|1|all",
-            description = "Test these values of the producer's acks setting (default: all).")
+            description = "Test these values of the producer's acks setting (default: the one in"
+                    + " --command-config, or else all).")
     List<String> acks;
 
     @Option(
@@ -64,8 +69,8 @@ public final class MatrixChoice {
             arity = "1",
             split = ",",
             paramLabel = "true|false",
-            description = "Test these values of enable.idempotence (default: true). Idempotence requires acks=all, so"
-                    + " it is disabled for other acks values.")
+            description = "Test these values of enable.idempotence (default: the one in --command-config, or else"
+                    + " true). Idempotence requires acks=all, so it is disabled for other acks values.")
     List<Boolean> idempotence;
 
     @Option(
@@ -151,8 +156,19 @@ public final class MatrixChoice {
             names = "--protocol",
             split = ",",
             paramLabel = "classic|consumer",
-            description = "Test these rebalance protocols (default: classic). This option requires --consumers.")
+            description = "Test these rebalance protocols (default: the one in --command-config, or else"
+                    + " classic). This option requires --consumers.")
     List<String> protocols;
+
+    private Properties file = new Properties();
+
+    /** Makes the settings in the user's file the defaults of --acks, --idempotence and --protocol. */
+    public void follow(Properties clientFile) {
+        file = clientFile;
+        if (own.producerCommand == null) {
+            SendSettings.requireNoTransactions(file);
+        }
+    }
 
     /** Returns the records per second of the lab's producer; 0 for one of the user's own. */
     public double rateOfRuns() {
@@ -195,11 +211,26 @@ public final class MatrixChoice {
 
     private Stream<MatrixCell> ofProducers() {
         if (own.producerCommand != null) return ofOwnProducer();
-        if (faults == null && !areSettingsChosen()) return PRODUCERS.stream();
+
+        // The option --idempotence true overrides the file's weaker acks.
+        boolean needsAcksAll = idempotence != null && idempotence.contains(true);
+        Optional<String> fileAcks = ProducerFile.acksIn(file).filter(value -> !needsAcksAll);
+        if (faults == null && !areSettingsChosen()) {
+            return PRODUCERS.stream()
+                    .filter(cell -> cell.acks().equals(fileAcks.orElse(cell.acks())))
+                    .map(this::withIdempotenceOfFile);
+        }
+
         for (String chosen : Objects.requireNonNullElse(acks, List.<String>of())) {
             Cli.require(List.of("0", "1", "all").contains(chosen), "--acks must be 0, 1 or all, not '" + chosen + "'.");
         }
-        return combine(PRODUCER.withEach(ACKS, acks), faults);
+        MatrixCell usual = withIdempotenceOfFile(PRODUCER).with(ACKS, fileAcks.orElse(PRODUCER.acks()));
+        return combine(usual.withEach(ACKS, acks), faults);
+    }
+
+    private MatrixCell withIdempotenceOfFile(MatrixCell cell) {
+        boolean isIdempotent = ProducerFile.isIdempotent(file, cell.acks());
+        return file.containsKey("enable.idempotence") || !isIdempotent ? cell.with(IDEMPOTENT, isIdempotent) : cell;
     }
 
     private Stream<MatrixCell> combine(Stream<MatrixCell> producers, List<Fault> chosen) {
@@ -266,8 +297,15 @@ public final class MatrixChoice {
                 "--acks, --min-isr, --idempotence, --flush and --elr apply only to producers. Remove them, or remove "
                         + (own.consumerCommand == null ? "--consumers." : "--consumer-command."));
         if (own.consumerCommand != null) return ofOwnGroup();
-        if (protocols == null && faults == null) return presetOfConsumers().filter(cell -> modes.contains(cell.mode()));
-        return GROUP.withEach(MODE, modes)
+
+        Optional<String> fileProtocol = GroupSettings.protocolIn(file).map(Object::toString);
+        if (protocols == null && faults == null) {
+            return presetOfConsumers()
+                    .filter(cell -> modes.contains(cell.mode()))
+                    .map(cell -> cell.with(PROTOCOL, fileProtocol.orElse(cell.protocol())));
+        }
+        return GROUP.with(PROTOCOL, fileProtocol.orElse(GROUP.protocol()))
+                .withEach(MODE, modes)
                 .flatMap(cell -> cell.withEach(PROTOCOL, protocols))
                 .flatMap(cell -> cell.withEach(FAULT, faults))
                 .peek(MatrixChoice::requirePossibleForConsumers);

@@ -138,6 +138,9 @@ public final class MatrixCluster {
                     "All of the lab's containers are down. Start them with"
                             + " 'docker compose -f compose/compose.yaml up -d --wait'.");
         }
+        Cli.require(
+                running.isPresent() || !common.hasChosenClientFile(),
+                "--command-config applies only to a running cluster. Start one, or remove the option.");
         return running;
     }
 

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -57,9 +59,12 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         options.mode = cell.mode();
         options.protocol = GroupProtocol.valueOf(cell.protocol().toUpperCase(Locale.ROOT));
         options.outputTopic = cell.mode().hasOutput() ? outputTopic : null;
-        if (options.protocol == GroupProtocol.CLASSIC) {
-            options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);
-        } else {
+
+        // The cell names the mode and the protocol.
+        Properties file = load.cluster.cluster.session.client();
+        options.follow(file, Set.of("--mode", "--protocol")::contains);
+        options.commandProperties = BuiltInGroup.shortSession(options.protocol, file);
+        if (options.protocol != GroupProtocol.CLASSIC) {
             limitSession();
         }
         options.processes = true;

@@ -1,6 +1,8 @@
 package scripts.lib.experiments.workload;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -9,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.MemberProcess;
 import scripts.lib.clients.group.ProcessingGroup;
@@ -28,7 +31,7 @@ import scripts.lib.faults.model.MemberFault;
  */
 public final class BuiltInGroup implements MemberFault.Group {
     /** Reassigns a dead member's partitions after 10 seconds instead of Kafka's default of 45 seconds. */
-    public static final String SESSION_TIMEOUT_PROPERTY = "session.timeout.ms=10000";
+    private static final String SESSION_TIMEOUT_PROPERTY = "session.timeout.ms=10000";
 
     private static final long ABORT_TIMEOUT_SECONDS = 10;
 
@@ -50,6 +53,12 @@ public final class BuiltInGroup implements MemberFault.Group {
 
         Session step = cluster.connection("resilient-consumer", cluster.err(), listener);
         group = new ProcessingGroup(options, step, step);
+    }
+
+    /** Returns the property for a short session, unless the user's file has one, or the protocol doesn't allow it. */
+    public static List<String> shortSession(GroupProtocol protocol, Properties file) {
+        boolean isOpen = protocol == GroupProtocol.CLASSIC && !file.containsKey("session.timeout.ms");
+        return isOpen ? List.of(SESSION_TIMEOUT_PROPERTY) : List.of();
     }
 
     /** Starts the members, and waits until every partition is assigned. */

@@ -72,7 +72,8 @@ public final class BuiltInProducer implements ProducingClient {
     @Override
     public void start(ExecutorService background) throws Exception {
         Session connection = cluster.connection("resilient-producer", cluster.err(), cluster.session.listener());
-        Map<String, String> overrides = new HashMap<>(Map.of("enable.idempotence", String.valueOf(load.isIdempotent)));
+        Map<String, String> overrides =
+                new HashMap<>(Map.of("acks", load.acks, "enable.idempotence", String.valueOf(load.isIdempotent)));
         if (load.isWitnessed) {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
             overrides.put("security.protocol", ClusterWitness.clientProtocol(cluster));
@@ -96,7 +97,7 @@ public final class BuiltInProducer implements ProducingClient {
         return new SendSettings(
                 load.topic,
                 new SendSettings.Pace(load.rate, Long.MAX_VALUE, SendSettings.Pace.FOREVER, 1),
-                new SendSettings.Delivery(SendSettings.Mode.RESILIENT, load.acks, SEND_TIMEOUT, overrides),
+                new SendSettings.Delivery(SendSettings.Mode.RESILIENT, SEND_TIMEOUT, overrides),
                 new SendSettings.Identity(
                         runId == null ? SendSettings.Identity.newRunId() : runId,
                         SendSettings.Identity.newProducerId()),

@@ -36,13 +36,24 @@ public final class TransactionalProducer {
 
         Properties settings = cluster.session.client();
         settings.putAll(Map.of(
-                "bootstrap.servers", witness.bootstrap(),
-                "security.protocol", ClusterWitness.clientProtocol(cluster),
-                "client.id", TOPIC,
-                "transactional.id", transactionalId,
-                "linger.ms", 0,
-                "request.timeout.ms", REQUEST_TIMEOUT_MS,
-                "delivery.timeout.ms", REQUEST_TIMEOUT_MS));
+                "bootstrap.servers",
+                witness.bootstrap(),
+                "security.protocol",
+                ClusterWitness.clientProtocol(cluster),
+                "client.id",
+                TOPIC,
+                "transactional.id",
+                transactionalId,
+                "acks",
+                "all",
+                "enable.idempotence",
+                true,
+                "linger.ms",
+                0,
+                "request.timeout.ms",
+                REQUEST_TIMEOUT_MS,
+                "delivery.timeout.ms",
+                REQUEST_TIMEOUT_MS));
         producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 

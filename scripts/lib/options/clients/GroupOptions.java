@@ -41,7 +41,8 @@ public final class GroupOptions {
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "Choose how group members process records and commit offsets (default: ${DEFAULT-VALUE}). The"
+            description = "Choose how group members process records and commit offsets (default: ${DEFAULT-VALUE}, or"
+                    + " auto-commit if --command-config enables that). The"
                     + " modes are at-least-once, at-most-once, auto-commit, exactly-once and copy. The exactly-once and"
                     + " copy modes write each record to --output-topic.")
     ProcessingMode mode = DEFAULTS.mode;
@@ -50,7 +51,8 @@ public final class GroupOptions {
     @Option(
             names = "--protocol",
             paramLabel = "classic|consumer|share",
-            description = "Choose the group protocol (default: ${DEFAULT-VALUE}). Use 'classic' or 'consumer' for a"
+            description = "Choose the group protocol (default: the one in --command-config, or else"
+                    + " ${DEFAULT-VALUE}). Use 'classic' or 'consumer' for a"
                     + " consumer group, and 'share' for a share group.")
     GroupProtocol protocol = DEFAULTS.protocol;
 
@@ -58,8 +60,8 @@ public final class GroupOptions {
     @Option(
             names = "--isolation",
             paramLabel = "LEVEL",
-            description = "Set the isolation level to read_uncommitted or read_committed (default: ${DEFAULT-VALUE})."
-                    + " The exactly-once mode uses read_committed.")
+            description = "Set the isolation level to read_uncommitted or read_committed (default: the one in"
+                    + " --command-config, or else ${DEFAULT-VALUE}). The exactly-once mode uses read_committed.")
     GroupSettings.Isolation isolation = DEFAULTS.isolation;
 
     @Option(

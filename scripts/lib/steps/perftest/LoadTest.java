@@ -350,7 +350,8 @@ public final class LoadTest {
 
         Reader() {
             String isolation = isTransactional ? "read_committed" : "read_uncommitted";
-            var config = clients.propertiesWith(Map.of("enable.auto.commit", false, "isolation.level", isolation));
+            var config = clients.propertiesWith(Map.of("enable.auto.commit", false));
+            config.putIfAbsent("isolation.level", isolation);
             config.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
             consumer = Clients.create(connector::consumer, config);
         }

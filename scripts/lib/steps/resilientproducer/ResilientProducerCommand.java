@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,7 +25,6 @@ import scripts.lib.core.cli.ReleasablePipe;
 import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.connection.Clients;
-import scripts.lib.core.kafka.Acks;
 import scripts.lib.core.util.ExitCodes.Exit;
 
 /**
@@ -83,16 +81,18 @@ public class ResilientProducerCommand implements Callable<Integer> {
         @Option(
                 names = "--acks",
                 paramLabel = "0|1|all",
-                description = "The acks setting of the producer (default: all). As in Kafka, -1 means all.")
-        String acks = "all";
+                description = "The acks setting of the producer (default: the value in --command-config, or else all)."
+                        + " As in Kafka, -1 means all.")
+        String acks;
 
         @Option(
                 names = "--mode",
                 paramLabel = "resilient|naive",
                 description =
                         "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
-                                + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself"
-                                + " resends a record after an error or a timeout, which can create duplicates.")
+                                + " retries, with idempotence unless its properties prevent that. In naive mode, the"
+                                + " command itself resends a record after an error or a timeout, which can create"
+                                + " duplicates.")
         SendSettings.Mode mode = SendSettings.Mode.RESILIENT;
 
         @Option(
@@ -184,7 +184,11 @@ public class ResilientProducerCommand implements Callable<Integer> {
 
         var pace = new SendSettings.Pace(rate, count, duration, producers);
         var overrides = ClientHints.parse(producer.commandProperties);
-        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        if (producer.acks != null) {
+            overrides.putIfAbsent("acks", producer.acks);
+        }
+
+        var delivery = new SendSettings.Delivery(producer.mode, producer.sendTimeout, overrides);
         var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
         var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
         return new SendSettings(topic, pace, delivery, identity, ledgerFile);
@@ -196,7 +200,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
         Clients clients = connection.resolve();
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
-        warnAboutSurprises(clients, delivery);
+        warnIfIdempotenceIsOff(delivery.resolve(clients));
 
         // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides());
@@ -209,24 +213,9 @@ public class ResilientProducerCommand implements Callable<Integer> {
         return effective;
     }
 
-    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
-        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
-        var used = new TreeMap<>(
-                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
-        used.keySet().removeAll(delivery.overrides().keySet());
-        used.forEach((name, value) -> {
-            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-                output.say(
-                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
-                                + " --command-property.",
-                        name, value);
-            }
-        });
-
-        if (delivery.mode() == SendSettings.Mode.RESILIENT
-                && effective.acks().equals("all")
-                && "false".equals(used.get("enable.idempotence"))) {
+    private void warnIfIdempotenceIsOff(SendSettings.EffectiveSettings effective) {
+        boolean isChosen = effective.properties().containsKey("enable.idempotence");
+        if (!isChosen && !effective.isIdempotent() && effective.acks().equals("all")) {
             output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
         }
     }

@@ -1,5 +1,7 @@
 package scripts.lib.steps.resilientproducer;
 
+import static scripts.lib.core.util.ExitCodes.USAGE;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +15,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.kafka.Acks;
+import scripts.lib.core.util.ExitCodes.Exit;
 
 /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
 public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
@@ -22,19 +25,19 @@ public record SendSettings(String topic, Pace pace, Delivery delivery, Identity 
         public static final Duration FOREVER = Duration.ofDays(36_500);
     }
 
-    public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
+    /** @param overrides the properties that the options set, which replace those in the user's file */
+    public record Delivery(Mode mode, Duration sendTimeout, Map<String, String> overrides) {
         /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
         public EffectiveSettings resolve(Clients clients) {
-            Properties properties = clients.propertiesWith(Map.of("acks", acks));
-            if (mode == Mode.RESILIENT) {
-                properties.remove("enable.idempotence");
-            } else {
+            Properties properties = clients.propertiesWith(Map.of());
+            // Kafka would reject the file's idempotence beside an option that chooses weaker acks.
+            if (mode == Mode.NAIVE
+                    || !Acks.nameOf(overrides.getOrDefault("acks", "all")).equals("all")) {
                 properties.put("enable.idempotence", "false");
             }
             properties.putAll(overrides);
 
-            // In a transaction, the commit would decide which records count as written.
-            properties.remove("transactional.id");
+            requireNoTransactions(properties);
             properties.put("key.serializer", StringSerializer.class.getName());
             properties.put("value.serializer", StringSerializer.class.getName());
 
@@ -47,6 +50,14 @@ public record SendSettings(String topic, Pace pace, Delivery delivery, Identity 
                     Acks.nameOf(parsed.getString("acks")),
                     parsed.getBoolean("enable.idempotence"),
                     offerTimeoutMs);
+        }
+    }
+
+    /** In a transaction, the commit would decide which records count as written. */
+    public static void requireNoTransactions(Properties properties) {
+        if (properties.containsKey("transactional.id")) {
+            throw new Exit(
+                    USAGE, "This producer doesn't use transactions. Remove transactional.id from its properties.");
         }
     }
 

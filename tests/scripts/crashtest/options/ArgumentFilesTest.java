@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
 import scripts.CrashTest;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ShellWords;
 
 class ArgumentFilesTest {
     @TempDir
@@ -104,7 +105,7 @@ class ArgumentFilesTest {
     @ValueSource(strings = {"\\d+", "C:\\new", "\\\\", "it's", "$HOME", "$", "`id`", "a\r\nb", "#", "", "a;b"})
     void aWrittenArgumentIsReadBackUnderAnyName(String argument) throws IOException {
         for (String name : List.of("crash-test.args", "shop.args")) {
-            Path file = Files.writeString(directory.resolve(name), "-- app " + ArgumentFiles.quote(argument));
+            Path file = Files.writeString(directory.resolve(name), "-- app " + ShellWords.quoteForFile(argument));
 
             assertEquals(List.of("--", "app", argument), expand("@" + file));
         }

@@ -25,7 +25,7 @@ class GroupProtocolTest {
         properties.put("enable.auto.commit", "false");
         properties.put("isolation.level", "read_committed");
         protocol.removeForeign(properties);
-        assertFalse(properties.containsKey("group.instance.id"));
+        assertEquals(protocol != GroupProtocol.SHARE, properties.containsKey("group.instance.id"));
         ByteArrayDeserializer bytes = new ByteArrayDeserializer();
         if (protocol == GroupProtocol.SHARE) {
             new KafkaShareConsumer<>(properties, bytes, bytes).close(Duration.ZERO);

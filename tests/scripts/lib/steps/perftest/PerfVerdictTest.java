@@ -84,6 +84,30 @@ public class PerfVerdictTest {
         return run(TestLoads.stubbed(producer, consumer()), args);
     }
 
+    @Test
+    void theReaderUsesTheChosenIsolationLevel() throws Exception {
+        Properties used = new Properties();
+        Connector connector = new TestLoads.Offline() {
+            @Override
+            public Producer<byte[], byte[]> producer(Properties properties) {
+                return new OnePartition();
+            }
+
+            @Override
+            public org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties properties) {
+                used.putAll(properties);
+                return PerfVerdictTest.consumer();
+            }
+        };
+
+        run(
+                connector,
+                "--topic t --num-records 1 --throughput -1 --record-size 100 --e2e --timeout 1ms"
+                        + " --command-property isolation.level=read_committed");
+
+        assertEquals("read_committed", used.get("isolation.level"));
+    }
+
     /** A record may still be late, which looks the same as a loss. */
     @Test
     void whatWasAcknowledgedAndDoesNotComeIsIncompleteAndCostsNoResult() throws Exception {

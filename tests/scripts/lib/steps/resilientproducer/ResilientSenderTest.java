@@ -194,6 +194,41 @@ class ResilientSenderTest {
         assertEquals(List.of(acks, isIdempotent), List.of(header.get("acks"), header.get("idempotent")));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "acks=1, --rate=1, 1, false",
+        "enable.idempotence=false, --rate=1, all, false",
+        "acks=1, --acks=all, all, true",
+        "enable.idempotence=true, --acks=1, 1, false",
+        "enable.idempotence=true, --mode=naive, all, false"
+    })
+    void theFileOverridesADefaultButNotAnOption(String line, String option, String acks, boolean isIdempotent)
+            throws Exception {
+        runWithFile(line, option).exits(Cli.OK);
+
+        Map<String, Object> header =
+                JSON.std.mapFrom(Files.readAllLines(directory.resolve("ledger")).get(0));
+        assertEquals(List.of(acks, isIdempotent), List.of(header.get("acks"), header.get("idempotent")));
+    }
+
+    @Test
+    void refusesATransactionalId() throws Exception {
+        TestCluster.Run run = runWithFile("transactional.id=shop", "--rate=1").exits(Cli.USAGE);
+
+        assertTrue(run.err().contains("Remove transactional.id"), run.err());
+    }
+
+    private TestCluster.Run runWithFile(String line, String option) throws Exception {
+        return TestCluster.run(
+                ResilientProducer::run,
+                "--bootstrap-server=" + brokers.address(),
+                "--topic=t",
+                "--count=0",
+                "--ledger=" + directory.resolve("ledger"),
+                "--command-config=" + Files.writeString(directory.resolve("client.properties"), line),
+                option);
+    }
+
     @Test
     void namesTheCauseOfAStall() throws Exception {
         brokers.isr = List.of(1);
@@ -360,7 +395,7 @@ class ResilientSenderTest {
     }
 
     private SendSettings settings(SendSettings.Pace pace, SendSettings.Mode mode) {
-        var delivery = new SendSettings.Delivery(mode, "all", Duration.ofMillis(10), Map.of());
+        var delivery = new SendSettings.Delivery(mode, Duration.ofMillis(10), Map.of());
         return new SendSettings(
                 "t", pace, delivery, new SendSettings.Identity("r", "p"), Optional.of(directory.resolve("ledger")));
     }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 6c02d460
+// The formatter notices an edit by this checksum: d3e5d334
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -5073,7 +5073,7 @@ public class KillNode implements Callable<Integer> {
             // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
             if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
                 return Optional.of(
-                        "Kafka knows none of its names. If they belong to a plug-in, add --bootstrap-server");
+                        "it doesn't contain a Kafka property. If it is for a plug-in, add --bootstrap-server");
             }
             return problem;
         }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 4c1d84bd
+// The formatter notices an edit by this checksum: c34d4ad4
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3409,7 +3409,7 @@ public class PerfTest implements Callable<Integer> {
             // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
             if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
                 return Optional.of(
-                        "Kafka knows none of its names. If they belong to a plug-in, add --bootstrap-server");
+                        "it doesn't contain a Kafka property. If it is for a plug-in, add --bootstrap-server");
             }
             return problem;
         }

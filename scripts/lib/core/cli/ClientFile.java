@@ -76,7 +76,7 @@ public final class ClientFile {
 
         // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
         if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
-            return Optional.of("Kafka knows none of its names. If they belong to a plug-in, add --bootstrap-server");
+            return Optional.of("it doesn't contain a Kafka property. If it is for a plug-in, add --bootstrap-server");
         }
         return problem;
     }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: d3e5d334
+// The formatter notices an edit by this checksum: b0008c5f
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -4803,7 +4803,7 @@ public class KillNode implements Callable<Integer> {
                 String text = converter.apply(TextDecoder.decode(TextDecoder.readSmallFile(file)));
                 return ShellWords.splitFile(text, File.separatorChar == '\\');
             } catch (IOException e) {
-                throw new Exit(USAGE, "Cannot read @" + file + ": " + Failures.reason(e) + ".");
+                throw new Exit(USAGE, "Cannot read " + file + ": " + Failures.reason(e) + ".");
             } catch (IllegalArgumentException e) {
                 throw new Exit(USAGE, file + ", " + e.getMessage() + ".");
             }

@@ -53,7 +53,7 @@ public class ArgumentExpander {
             String text = converter.apply(TextDecoder.decode(TextDecoder.readSmallFile(file)));
             return ShellWords.splitFile(text, File.separatorChar == '\\');
         } catch (IOException e) {
-            throw new Exit(USAGE, "Cannot read @" + file + ": " + Failures.reason(e) + ".");
+            throw new Exit(USAGE, "Cannot read " + file + ": " + Failures.reason(e) + ".");
         } catch (IllegalArgumentException e) {
             throw new Exit(USAGE, file + ", " + e.getMessage() + ".");
         }

@@ -109,11 +109,11 @@ class TextFileTest {
         assertEquals(0, writer.waitFor());
 
         pipe = createPipe("properties");
-        writer = new ProcessBuilder("sh", "-c", "echo 'password=x' > '" + pipe + "'").start();
+        writer = new ProcessBuilder("sh", "-c", "echo 'ssl.key.password=x' > '" + pipe + "'").start();
         for (int i = 0; i < 2; i++) {
             List<String> options = List.of("--command-config", pipe.getPath());
             Cli.Common common = Connection.of("test", TestCluster.quiet(), event -> {}, options);
-            assertEquals("x", common.client().get("password"));
+            assertEquals("x", common.client().get("ssl.key.password"));
         }
         assertEquals(0, writer.waitFor());
     }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: fe054790
+// The formatter notices an edit by this checksum: a059b757
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -133,16 +133,18 @@ public class ResilientProducer implements Callable<Integer> {
         @Option(
                 names = "--acks",
                 paramLabel = "0|1|all",
-                description = "The acks setting of the producer (default: all). As in Kafka, -1 means all.")
-        String acks = "all";
+                description = "The acks setting of the producer (default: the value in --command-config, or else all)."
+                        + " As in Kafka, -1 means all.")
+        String acks;
 
         @Option(
                 names = "--mode",
                 paramLabel = "resilient|naive",
                 description =
                         "How to retry failed sends (default: resilient). In resilient mode, the Kafka client handles"
-                                + " retries, and idempotence is enabled if acks=all. In naive mode, the command itself"
-                                + " resends a record after an error or a timeout, which can create duplicates.")
+                                + " retries, with idempotence unless its properties prevent that. In naive mode, the"
+                                + " command itself resends a record after an error or a timeout, which can create"
+                                + " duplicates.")
         SendSettings.Mode mode = SendSettings.Mode.RESILIENT;
 
         @Option(
@@ -230,19 +232,19 @@ public class ResilientProducer implements Callable<Integer> {
             public static final Duration FOREVER = Duration.ofDays(36_500);
         }
 
-        public record Delivery(Mode mode, String acks, Duration sendTimeout, Map<String, String> overrides) {
+        /** @param overrides the properties that the options set, which replace those in the user's file */
+        public record Delivery(Mode mode, Duration sendTimeout, Map<String, String> overrides) {
             /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
             public EffectiveSettings resolve(Clients clients) {
-                Properties properties = clients.propertiesWith(Map.of("acks", acks));
-                if (mode == Mode.RESILIENT) {
-                    properties.remove("enable.idempotence");
-                } else {
+                Properties properties = clients.propertiesWith(Map.of());
+                // Kafka would reject the file's idempotence beside an option that chooses weaker acks.
+                if (mode == Mode.NAIVE
+                        || !Acks.nameOf(overrides.getOrDefault("acks", "all")).equals("all")) {
                     properties.put("enable.idempotence", "false");
                 }
                 properties.putAll(overrides);
 
-                // In a transaction, the commit would decide which records count as written.
-                properties.remove("transactional.id");
+                requireNoTransactions(properties);
                 properties.put("key.serializer", StringSerializer.class.getName());
                 properties.put("value.serializer", StringSerializer.class.getName());
 
@@ -255,6 +257,14 @@ public class ResilientProducer implements Callable<Integer> {
                         Acks.nameOf(parsed.getString("acks")),
                         parsed.getBoolean("enable.idempotence"),
                         offerTimeoutMs);
+            }
+        }
+
+        /** In a transaction, the commit would decide which records count as written. */
+        public static void requireNoTransactions(Properties properties) {
+            if (properties.containsKey("transactional.id")) {
+                throw new Exit(
+                        USAGE, "This producer doesn't use transactions. Remove transactional.id from its properties.");
             }
         }
 
@@ -1149,7 +1159,11 @@ public class ResilientProducer implements Callable<Integer> {
 
         var pace = new SendSettings.Pace(rate, count, duration, producers);
         var overrides = ClientHints.parse(producer.commandProperties);
-        var delivery = new SendSettings.Delivery(producer.mode, producer.acks, producer.sendTimeout, overrides);
+        if (producer.acks != null) {
+            overrides.putIfAbsent("acks", producer.acks);
+        }
+
+        var delivery = new SendSettings.Delivery(producer.mode, producer.sendTimeout, overrides);
         var identity = new SendSettings.Identity(ledger.runId, ledger.producerId);
         var ledgerFile = Optional.ofNullable(ledger.file).map(File::toPath);
         return new SendSettings(topic, pace, delivery, identity, ledgerFile);
@@ -1161,7 +1175,7 @@ public class ResilientProducer implements Callable<Integer> {
         Clients clients = connection.resolve();
         ClientHints.checkSpelling(clients.propertiesWith(delivery.overrides()), warnings);
 
-        warnAboutSurprises(clients, delivery);
+        warnIfIdempotenceIsOff(delivery.resolve(clients));
 
         // The admin client must reach the same cluster as the producer.
         Map<String, String> reach = new HashMap<>(delivery.overrides());
@@ -1174,24 +1188,9 @@ public class ResilientProducer implements Callable<Integer> {
         return effective;
     }
 
-    /** A file may be shared with other clients, so --acks and --mode override it even if they have their defaults. */
-    private void warnAboutSurprises(Clients clients, SendSettings.Delivery delivery) {
-        SendSettings.EffectiveSettings effective = delivery.resolve(clients);
-        var used = new TreeMap<>(
-                Map.of("acks", effective.acks(), "enable.idempotence", String.valueOf(effective.isIdempotent())));
-        used.keySet().removeAll(delivery.overrides().keySet());
-        used.forEach((name, value) -> {
-            if (!Acks.nameOf(clients.properties().getProperty(name, value)).equalsIgnoreCase(value)) {
-                output.say(
-                        "The producer uses %s=%s instead of the value in --command-config. To change that, use"
-                                + " --command-property.",
-                        name, value);
-            }
-        });
-
-        if (delivery.mode() == SendSettings.Mode.RESILIENT
-                && effective.acks().equals("all")
-                && "false".equals(used.get("enable.idempotence"))) {
+    private void warnIfIdempotenceIsOff(SendSettings.EffectiveSettings effective) {
+        boolean isChosen = effective.properties().containsKey("enable.idempotence");
+        if (!isChosen && !effective.isIdempotent() && effective.acks().equals("all")) {
             output.say("Kafka has turned idempotence off, because the producer's other properties don't allow it.");
         }
     }
@@ -2262,7 +2261,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Replaces each @FILE with the arguments in it. Picocli would treat a byte order mark as text. */
+    /** Replaces each @FILE with the arguments in it. Picocli's own syntax differs from a shell's. */
     public static class ArgumentExpander {
         List<String> expand(List<String> arguments) {
             List<String> words = new ArrayList<>();
@@ -2283,11 +2282,18 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         protected List<String> read(String argument) {
+            return readFile(Path.of(argument.substring(1)), UnaryOperator.identity());
+        }
+
+        /** @param converter changes the text before it is split */
+        public static List<String> readFile(Path file, UnaryOperator<String> converter) {
             try {
-                return InputParser.splitArguments(
-                        TextDecoder.decode(TextDecoder.readSmallFile(Path.of(argument.substring(1)))));
+                String text = converter.apply(TextDecoder.decode(TextDecoder.readSmallFile(file)));
+                return ShellWords.splitFile(text, File.separatorChar == '\\');
             } catch (IOException e) {
-                throw new Exit(USAGE, "Cannot read " + argument + ": " + Failures.reason(e) + ".");
+                throw new Exit(USAGE, "Cannot read " + file + ": " + Failures.reason(e) + ".");
+            } catch (IllegalArgumentException e) {
+                throw new Exit(USAGE, file + ", " + e.getMessage() + ".");
             }
         }
     }
@@ -2327,6 +2333,131 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /**
+     * Finds the reason why a client would ignore a file's settings. Java reads any text as properties, and Kafka skips
+     * the
+     * names that it doesn't know, so a command would act on the local cluster instead.
+     */
+    public static final class ClientFile {
+        /** This property lists the names that aren't mistakes, however much they resemble Kafka's. */
+        static final String UNCHECKED = "kraft-lab.unchecked";
+
+        /** @param line matches the start of a line that reveals the format */
+        private record Format(String name, String line) {}
+
+        /** These formats are refused even if some line happens to be a property. */
+        private static final List<Format> OTHER_SYNTAXES = List.of(
+                new Format("JSON", "(\\[\\s*)?\\{|\"[^\"]+\"\\h*:"),
+                new Format("YAML", "[\\w.-]+:\\h*(#.*)?\\R(\\h*(#.*)?\\R)*+(\\h+\\S|- )"),
+                new Format("INI or TOML", "\\[.+]"),
+                new Format("XML", "<"),
+                new Format("a script that sets environment variables", "(export|set)\\h+\\w+=|\\$env:"),
+                new Format("JAAS or HOCON", "[\\w.-]+\\s*\\{"),
+                new Format("a certificate or a key", "\\A-----BEGIN"));
+
+        private static final List<Format> OTHER_NAMES = List.of(
+                new Format("Spring's configuration", "spring\\."),
+                new Format("a list of environment variables", "[A-Z][A-Z\\d_]+="));
+
+        /**
+         * @param javaNames the Java client's names for this setting, separated by spaces
+         * @param foreign matches the last letters of its names in librdkafka and in frameworks
+         * @param lines shows the setting for Java, with the file's value in place of %s
+         */
+        private record Setting(String javaNames, String foreign, String lines) {}
+
+        private static final List<Setting> CONNECTION_SETTINGS = List.of(
+                new Setting(
+                        "bootstrap.servers",
+                        "(^|kafka)bootstrap|bootstrapservers?|(^|kafka)brokers|brokerlist",
+                        "'bootstrap.servers=%s'"),
+                new Setting("security.protocol", "securityprotocol", "'security.protocol=%s'"),
+                new Setting("sasl.mechanism", "saslmechanisms?", "'sasl.mechanism=%s'"),
+                new Setting(
+                        "sasl.jaas.config",
+                        "sasl(jaasconfig|(plain)?username)",
+                        "'sasl.jaas.config=org.apache.kafka.common.security.%2$sLoginModule required"
+                                + " username=\"USER\" password=\"PASSWORD\";'"),
+                new Setting(
+                        "ssl.truststore.location ssl.truststore.certificates",
+                        "^sslca(location|file)",
+                        "'ssl.truststore.type=PEM', 'ssl.truststore.location=%s'"),
+                new Setting(
+                        "ssl.keystore.location ssl.keystore.key",
+                        "^ssl(certificatelocation|certfile)",
+                        "'ssl.keystore.type=PEM', 'ssl.keystore.location=FILE_WITH_KEY_AND_CERTIFICATE'"));
+
+        /** @param given the names of the connection's settings that the command line supplies */
+        static Optional<String> findProblem(String text, Properties file, Set<String> given) {
+            String lines = text.replaceAll("\\\\\\R", "");
+            Optional<String> otherSyntax = findFormat(OTHER_SYNTAXES, lines);
+            if (otherSyntax.isPresent() || file.isEmpty()) {
+                return otherSyntax;
+            }
+
+            boolean hasKnownName = file.stringPropertyNames().stream().anyMatch(ClientFile::isKnown);
+            Optional<String> problem = findFormat(OTHER_NAMES, lines)
+                    .filter(format -> !hasKnownName)
+                    .or(() -> findIgnoredSettings(file, given));
+
+            // A file may have only a plug-in's properties, but then it can't be meant to choose the cluster.
+            if (problem.isEmpty() && !hasKnownName && !given.contains("bootstrap.servers")) {
+                return Optional.of(
+                        "it doesn't contain a Kafka property. If it is for a plug-in, add --bootstrap-server");
+            }
+            return problem;
+        }
+
+        private static Optional<String> findFormat(List<Format> formats, String text) {
+            return formats.stream()
+                    .filter(format -> Pattern.compile("(?m)^\\h*(" + format.line + ")")
+                            .matcher(text)
+                            .find())
+                    .map(format -> "it looks like " + format.name + ". Write one Kafka property per line, such as"
+                            + " bootstrap.servers=HOST:PORT")
+                    .findFirst();
+        }
+
+        private static Optional<String> findIgnoredSettings(Properties file, Set<String> given) {
+            Set<String> names = new TreeSet<>(file.stringPropertyNames());
+            names.addAll(given);
+            List<String> unchecked = uncheckedNames(file);
+            boolean isScram =
+                    file.values().stream().anyMatch(value -> value.toString().startsWith("SCRAM-"));
+
+            Map<String, String> linesByName = new LinkedHashMap<>();
+            for (Setting setting : CONNECTION_SETTINGS) {
+                if (Collections.disjoint(names, List.of(setting.javaNames.split(" ")))) {
+                    names.stream()
+                            .filter(name ->
+                                    !unchecked.contains(name) && letters(name).matches(".*(" + setting.foreign + ")"))
+                            .findFirst()
+                            .ifPresent(name -> linesByName.put(
+                                    name,
+                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                }
+            }
+            return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "
+                            + String.join(", ", linesByName.values()))
+                    .filter(problem -> !linesByName.isEmpty());
+        }
+
+        /** Each client's names take time to load, so the most likely ones come first. */
+        private static boolean isKnown(String name) {
+            return AdminClientConfig.configNames().contains(name)
+                    || ProducerConfig.configNames().contains(name)
+                    || ConsumerConfig.configNames().contains(name);
+        }
+
+        static List<String> uncheckedNames(Properties properties) {
+            return List.of(properties.getProperty(UNCHECKED, "").split("[,\\s]+"));
+        }
+
+        static String letters(String name) {
+            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+        }
+    }
+
     /** Parses client properties, and points out what a client keeps to itself. */
     public static final class ClientHints {
         /** Clients in other languages use librdkafka, which has its own names. */
@@ -2347,6 +2478,9 @@ public class ResilientProducer implements Callable<Integer> {
         /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
         private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
+        /** Only the value tells this property of AWS Glue's serializer from a slip such as compression=zstd. */
+        private static final String PLUG_IN_SETTINGS = "(?i)compression=(zlib|none)\\s*";
+
         /** Parses NAME=VALUE pairs. A value may contain further equals signs. */
         public static Map<String, String> parse(List<String> pairs) {
             Map<String, String> properties = new LinkedHashMap<>();
@@ -2364,17 +2498,23 @@ public class ResilientProducer implements Callable<Integer> {
 
         /**
          * A client silently ignores a property that it doesn't know, which could change a result unnoticed. That is
-         * harmless
-         * if the right one has the same value, or if the file has the settings of both Java and librdkafka.
+         * harmless if the right one has the same value, or if the file has the settings of both Java and librdkafka.
          */
         public static void checkSpelling(Properties properties, Consumer<String> warnings) {
-            for (String name : properties.stringPropertyNames()) {
+            Set<String> names = new TreeSet<>(properties.stringPropertyNames());
+            names.removeAll(ClientFile.uncheckedNames(properties));
+            names.removeIf(name -> (name + "=" + properties.get(name)).matches(PLUG_IN_SETTINGS));
+
+            for (String name : names) {
                 String meant = correct(name).orElse(name);
                 if (!properties.get(name).equals(properties.get(meant))) {
                     String message = "The Kafka client has no property " + name + ". Did you mean " + meant + "?";
                     boolean isCovered = properties.containsKey(meant) || meant.matches("(ssl|sasl)\\..*");
                     if (!(LIBRDKAFKA_NAMES.containsKey(name) && isCovered)) {
-                        throw new Exit(USAGE, message);
+                        throw new Exit(
+                                USAGE,
+                                message + " If a plug-in reads it, also set " + ClientFile.UNCHECKED + "=" + name
+                                        + ".");
                     }
                     warnings.accept(message);
                 }
@@ -2414,15 +2554,11 @@ public class ResilientProducer implements Callable<Integer> {
             Set<String> known = new TreeSet<>(ProducerConfig.configNames());
             known.addAll(ConsumerConfig.configNames());
             known.addAll(AdminClientConfig.configNames());
-            String written = letters(name);
+            String written = ClientFile.letters(name);
             return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
                     .or(() -> known.stream()
-                            .filter(other -> !known.contains(name) && isNearMiss(written, letters(other)))
-                            .min(Comparator.comparing(other -> typos(written, letters(other)))));
-        }
-
-        private static String letters(String name) {
-            return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
+                            .filter(other -> !known.contains(name) && isNearMiss(written, ClientFile.letters(other)))
+                            .min(Comparator.comparing(other -> typos(written, ClientFile.letters(other)))));
         }
 
         /** Also recognizes a missing ending or "enable", an extra unit, and letters or words in the wrong order. */
@@ -2846,9 +2982,19 @@ public class ResilientProducer implements Callable<Integer> {
         /** Kafka's config providers replace placeholders such as ${env:NAME}. */
         Properties readCommandConfig() {
             try {
-                Properties properties = TextDecoder.parseProperties(TextDecoder.readSmallFile(commandConfig));
+                byte[] bytes = TextDecoder.readSmallFile(commandConfig);
+                Properties properties = TextDecoder.parseProperties(bytes);
                 properties.putAll(new AbstractConfig(new ConfigDef(), properties, false).originals());
                 properties.forEach((name, value) -> new KafkaSecrets(secrets).addSetting(name + "=" + value));
+
+                Set<String> given = new HashSet<>(commandProperties.keySet());
+                if (hasExplicitAddress()) {
+                    given.add("bootstrap.servers");
+                }
+                String text = TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, ISO_8859_1));
+                ClientFile.findProblem(text, properties, given).ifPresent(problem -> {
+                    throw new Exit(USAGE, "Cannot use " + commandConfig + ": " + problem + ".");
+                });
                 return properties;
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + Failures.reason(e) + ".");
@@ -3595,7 +3741,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
-    /** Parses durations, arguments and argument files. */
+    /** Parses durations and arguments. */
     public static final class InputParser {
         private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
         private static final Map<String, Integer> MILLIS_PER_UNIT =
@@ -3628,23 +3774,6 @@ public class ResilientProducer implements Callable<Integer> {
         /** Removes the value from an argument such as --name=value or -nvalue. */
         public static String optionName(String argument) {
             return argument.replaceFirst("(?s)^(-\\p{L}|\\p{Pd}+[\\p{L}\\w.-]*).*", "$1");
-        }
-
-        /** Splits the text of an argument file by picocli's rules for quotes and comments. */
-        public static List<String> splitArguments(String text) throws IOException {
-            StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
-            tokens.resetSyntax();
-            tokens.wordChars('!', Character.MAX_VALUE);
-            tokens.whitespaceChars(0, ' ');
-            tokens.quoteChar('"');
-            tokens.quoteChar('\'');
-            tokens.commentChar('#');
-
-            List<String> arguments = new ArrayList<>();
-            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-                arguments.add(tokens.sval);
-            }
-            return arguments;
         }
     }
 
@@ -5303,6 +5432,90 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /** Splits text into arguments as a shell does, but expands nothing. */
+    public static final class ShellWords {
+        private static final String QUOTED = "'(?<single>[^']*+)'"
+                + "|\\$'(?<escapes>(?:[^'\\\\]++|\\\\[\\\\'\"nrt])*+)'"
+                + "|\"(?<double>(?:[^\"\\\\]++|\\\\.)*+)\"";
+        private static final String PLAIN = "(?!\\$')(?<plain>[^\\s'\"])";
+
+        private static final Pattern POSIX_PART =
+                Pattern.compile(QUOTED + "|\\\\(?<escaped>.)|" + PLAIN, Pattern.DOTALL);
+
+        /** On Windows, a backslash separates directories, and escapes only a double quote. */
+        private static final Pattern WINDOWS_PART =
+                Pattern.compile(QUOTED + "|\\\\(?<escaped>\")|" + PLAIN, Pattern.DOTALL);
+
+        private static final String COMMENT_OR_CONTINUATION = "#[^\n]*+|\\\\\\h*+(?:\n|\\z)";
+
+        /** @param active the characters that no quote protects from the shell */
+        private record Word(String value, String active) {}
+
+        /** @throws IllegalArgumentException if a shell would reject the text, or would silently change a word */
+        public static List<String> splitFile(String text, boolean isWindows) {
+            String lines = text.replaceAll("\r\n?", "\n");
+            Pattern part = isWindows ? WINDOWS_PART : POSIX_PART;
+            Matcher token = Pattern.compile(
+                            "(?s)" + COMMENT_OR_CONTINUATION + "|(?<word>(?:" + part + ")++)|(?<open>\\S)")
+                    .matcher(lines);
+
+            List<String> arguments = new ArrayList<>();
+            while (token.find()) {
+                refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+                if (token.group("word") != null) {
+                    Word word = unquote(token.group(), isWindows);
+                    boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");
+                    refuse(
+                            isExpanded,
+                            lines,
+                            token,
+                            "A file can't expand $ or `. Write the value, or use single quotes");
+
+                    boolean losesBackslash = !isWindows && word.active.matches("(?s).*\\\\[\\p{L}\\d].*");
+                    refuse(
+                            losesBackslash,
+                            lines,
+                            token,
+                            "A shell would drop the backslash. Put the argument in quotes");
+                    arguments.add(word.value);
+                }
+            }
+            return arguments;
+        }
+
+        /** The message quotes no word, because any of them could be a password. */
+        private static void refuse(boolean isWrong, String text, Matcher token, String problem) {
+            if (isWrong) {
+                long line = text.substring(0, token.start() + 1).lines().count();
+                throw new IllegalArgumentException("line " + line + ": " + problem);
+            }
+        }
+
+        private static Word unquote(String word, boolean isWindows) {
+            StringBuilder value = new StringBuilder();
+            StringBuilder active = new StringBuilder();
+            Matcher part = (isWindows ? WINDOWS_PART : POSIX_PART).matcher(word);
+            while (part.find()) {
+                if (part.group("double") != null) {
+                    String escape = isWindows ? "\\\\(\")" : "\\\\(?:\n|([$`\"\\\\]))";
+                    value.append(part.group("double").replaceAll(escape, "$1"));
+                    active.append(part.group("double").replaceAll("\\\\.", " ")).append(' ');
+                } else if (part.group("plain") != null) {
+                    value.append(part.group());
+                    active.append(part.group());
+                } else if (part.group("escaped") != null) {
+                    value.append(part.group("escaped").replace("\n", ""));
+                    active.append(part.group().replaceAll("\\\\[$`\\\\]", " "));
+                } else {
+                    String single = part.group("single");
+                    value.append(single != null ? single : part.group("escapes").translateEscapes());
+                    active.append(' ');
+                }
+            }
+            return new Word(value.toString(), active.toString());
+        }
+    }
+
     /**
      * A time in which a record was waiting, and its partition acknowledged nothing.
      *
@@ -5846,7 +6059,9 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         public static String decode(byte[] bytes) throws IOException {
-            return decodeUnicode(bytes).orElseThrow(() -> new IOException(UNSUPPORTED));
+            return decodeUnicode(bytes)
+                    .filter(text -> !text.contains("\0"))
+                    .orElseThrow(() -> new IOException(UNSUPPORTED));
         }
 
         /** Decodes UTF-8, or UTF-16 with a byte order mark. Both bytes of that mark are invalid in UTF-8. */

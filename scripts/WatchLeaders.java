@@ -36,8 +36,8 @@ import scripts.lib.core.cli.StandardStream;
         name = "watch-leaders",
         header = {"./jbang watch-leaders --once --topic critical_data", "./jbang watch-leaders --events events.jsonl"},
         description = "Reports every change to the active controller, the partition leaders and the ISRs until you"
-                + " press Ctrl-C. Each change is detected within about 10 ms. If you save the changes with --events,"
-                + " the outages command can use them to split each outage into phases.")
+            + " press Ctrl-C. During a failover, it asks the nodes every 10 ms. If you save the changes with --events,"
+            + " the outages command can use them to split each outage into phases.")
 public class WatchLeaders implements Callable<Integer> {
     @Option(
             names = "--topic",

@@ -53,12 +53,16 @@ class KafkaVersionsTest {
                             + " The links between the remaining nodes can't be checked."
                     : "The cluster reports no KRaft quorum.";
             String victim = "node 2 (kafka02)" + (hasQuorum ? ", the active controller" : "");
-            String impact = ask(brokers, KillNode::run, DRY).err();
-            String partitions = "Of 3 partitions, 0 fall under min ISR and 0 go offline.";
-            if (kind == PlantedBrokers.Kind.PART_LISTENER) {
-                partitions += " This client can't reach the next leader of t-2.\nThis fault requires --force.";
-            }
-            assertEquals("Would kill " + victim + ".\n" + voters + " " + partitions + "\nNothing was done.\n", impact);
+            boolean isRefused = kind == PlantedBrokers.Kind.PART_LISTENER;
+            String impact = TestCluster.run(KillNode::run, TestCluster.with(DRY, "-b", brokers.address()))
+                    .exits(isRefused ? 12 : 0)
+                    .err();
+            String ending = isRefused
+                    ? "This client can't reach the next leader of t-2.\nThis fault requires --force. "
+                    : "This assumes that the other in-sync replicas work, which './jbang health -b " + brokers.address()
+                            + " --restart 2' checks.\n";
+            String partitions = " Of 3 partitions, 0 fall under min ISR and 0 go offline. ";
+            assertEquals("Would kill " + victim + ".\n" + voters + partitions + ending + "Nothing was done.\n", impact);
 
             TestCluster.Run controller = ask(brokers, FindController::run);
             assertEquals("2", controller.out().strip());

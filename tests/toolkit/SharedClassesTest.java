@@ -19,10 +19,10 @@ class SharedClassesTest {
     private static final Pattern NESTED_TYPE = Pattern.compile("(?m)^    public (?:[a-z]+ )+([A-Z][a-z]\\w+)");
 
     private static final String IN_EVERY_SCRIPT =
-            "ArgumentExpander AwakeClock Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
+            "ArgumentExpander AwakeClock ClientFile Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
                     + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
                     + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
-                    + " Secrets StandardStream TerminalWidth TextDecoder";
+                    + " Secrets ShellWords StandardStream TerminalWidth TextDecoder";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -34,9 +34,9 @@ class SharedClassesTest {
                 + " Observations QuorumRequests QuorumSample QuorumStatus",
         "KillNode, Phrases ConnectedAdmin Await ClusterJudge ClusterObserver ClusterState ImpactModel MinIsrCap"
             + " MinIsrs NodeLine NodeName Observations OperatingSystem PartitionReplicas PartitionState ProgramSecrets"
-            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces ShellWords WindowsAcl OwnFiles"
-            + " ProcessStat RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts"
-            + " SettingsResponse Impact StopEvidence StopForecast",
+            + " QuorumRequests QuorumSample QuorumStatus ReleasablePipe SecretPlaces WindowsAcl OwnFiles ProcessStat"
+            + " RecordedProcess BrokerSettings LoopbackNames Mismatch Peers PortKnocks VoterPorts SettingsResponse"
+            + " Impact StopEvidence StopForecast",
         "WatchIsr, Await ConnectedAdmin AffectedPartition BrokenPipeDetector BrokerState ClusterJudge ClusterObserver"
                 + " ClusterState EventSink MinIsrCap MinIsrs NodeLine Observations PartitionReplicas"
                 + " PartitionState Phrases QuorumRequests QuorumSample QuorumStatus Reassignments StatusArea",

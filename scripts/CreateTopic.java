@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 7c2a97d4
+// The formatter notices an edit by this checksum: 0dd93f5d
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -3766,7 +3766,11 @@ public class CreateTopic implements Callable<Integer> {
 
             List<String> arguments = new ArrayList<>();
             while (token.find()) {
-                refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+                refuse(
+                        token.group("open") != null,
+                        lines,
+                        token,
+                        "A quote isn't closed, or $'...' has an escape other than \\n, \\r or \\t");
                 if (token.group("word") != null) {
                     Word word = unquote(token.group(), isWindows);
                     boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 03d7cfc0
+// The formatter notices an edit by this checksum: 94f7a525
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -211,17 +211,10 @@ public class KillNode implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
-        boolean lacksStartCommand = accessOptions.access().isExternal() && accessOptions.startCommand == null;
-        if (lasting != null
-                && !restore
-                && lacksStartCommand
-                && (!dryRun || injector.runtime().canAct())) {
-            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
-        }
-
         Duration effectTimeout =
                 lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
-        FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
+        FaultRequest fault =
+                new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout, lasting != null);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
         } else if (dryRun) {
@@ -578,8 +571,10 @@ public class KillNode implements Callable<Integer> {
      * harmful.
      *
      * @param effectTimeout how long to wait for evidence after the user's kill command has returned
+     * @param isTemporary whether the same command will restore the nodes
      */
-    public record FaultRequest(List<String> targets, Mode mode, boolean isForced, Duration effectTimeout) {
+    public record FaultRequest(
+            List<String> targets, Mode mode, boolean isForced, Duration effectTimeout, boolean isTemporary) {
         /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
         static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -1874,6 +1869,11 @@ public class KillNode implements Callable<Integer> {
             if (killCommand != null) {
                 filled(killCommand, node, fault.mode().toString());
             }
+            if (fault.isTemporary() && killCommand != null && startCommand == null) {
+                throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+            } else if (fault.isTemporary() && startCommand != null) {
+                requireRestorable(node);
+            }
         }
 
         @Override
@@ -2509,7 +2509,10 @@ public class KillNode implements Callable<Integer> {
                 List<Integer> failingBrokers =
                         reachable.stream().filter(failing::contains).toList();
                 topics = TopicEvidence.query(client.admin(), peers, failingBrokers, clients.timeoutMs());
-                obstacle = topics.findObstacle(contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()));
+                List<Integer> unlisted = idsOf(node ->
+                        failing.contains(node.id()) && !node.isBroker() && node.state() == Target.State.UNKNOWN);
+                obstacle = topics.findObstacle(
+                        contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()), unlisted);
             } catch (ExecutionException e) {
                 obstacle = Optional.of(String.valueOf(e.getCause().getMessage()));
             }
@@ -2769,8 +2772,17 @@ public class KillNode implements Callable<Integer> {
             return brokers;
         }
 
-        /** Returns why nothing can be predicted for these partitions, if that is so. */
-        Optional<String> findObstacle(boolean isApacheKafka, List<Integer> listedBrokers) {
+        /**
+         * Returns why nothing can be predicted for these partitions, if that is so.
+         *
+         * @param unlistedTargets the failing nodes that look like controllers. A partition that one leads seems
+         * offline.
+         */
+        Optional<String> findObstacle(
+                boolean isApacheKafka, List<Integer> listedBrokers, List<Integer> unlistedTargets) {
+            if (partitions.stream().anyMatch(each -> unlistedTargets.stream().anyMatch(each.replicas()::contains))) {
+                return Optional.of("a node has replicas, but is starting or lacks the listener that you connected to");
+            }
             if (!partitions.stream().allMatch(each -> each.followsKafkasRules(isApacheKafka, listedBrokers))) {
                 return Optional.of("the server's metadata doesn't follow Apache Kafka's rules");
             }
@@ -9035,7 +9047,11 @@ public class KillNode implements Callable<Integer> {
 
             List<String> arguments = new ArrayList<>();
             while (token.find()) {
-                refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+                refuse(
+                        token.group("open") != null,
+                        lines,
+                        token,
+                        "A quote isn't closed, or $'...' has an escape other than \\n, \\r or \\t");
                 if (token.group("word") != null) {
                     Word word = unquote(token.group(), isWindows);
                     boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");

@@ -68,11 +68,12 @@ public class ResilientConsumer implements Callable<Integer> {
         common.options.connectWith(overrides);
 
         Properties file = common.fileProperties();
+        file.keySet().removeAll(overrides.keySet());
         if (!common.isTyped("--group")) {
             GroupSettings.requireNoGroupIn(file);
         }
-        file.keySet().removeAll(overrides.keySet());
         settings.follow(file, common::isTyped);
+        settings.protocol.requireHonored(file);
         return new ProcessingGroup(settings, common, common).run();
     }
 }

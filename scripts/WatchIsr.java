@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ce8baacc
+// The formatter notices an edit by this checksum: a28cc284
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -1400,7 +1400,9 @@ public class WatchIsr implements Callable<Integer> {
             int replicas = 0;
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                online += state == PartitionState.NO_LEADER ? 0 : 1;
+                boolean isOnline =
+                        partition.replicas().isEmpty() ? partition.isOnline() : state != PartitionState.NO_LEADER;
+                online += isOnline ? 1 : 0;
                 underReplicated += state == PartitionState.HEALTHY
                                 || partition.missing(downBrokers).isEmpty()
                         ? 0
@@ -6761,7 +6763,11 @@ public class WatchIsr implements Callable<Integer> {
 
             List<String> arguments = new ArrayList<>();
             while (token.find()) {
-                refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+                refuse(
+                        token.group("open") != null,
+                        lines,
+                        token,
+                        "A quote isn't closed, or $'...' has an escape other than \\n, \\r or \\t");
                 if (token.group("word") != null) {
                     Word word = unquote(token.group(), isWindows);
                     boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");

@@ -44,6 +44,11 @@ public final class PlantedStates {
                 b.isr = List.of(1, 2);
             }),
             change("replicas in another order", b -> b.replicas = List.of(1, 3, 2)),
+            change("replicas unnamed", b -> {
+                b.onlyLeader = OptionalInt.of(1);
+                b.replicas = List.of();
+                b.isr = List.of();
+            }),
             change("isr of two", b -> b.isr = List.of(1, 2)),
             change("isr of one", b -> b.isr = List.of(1)),
             change("adding", b -> {

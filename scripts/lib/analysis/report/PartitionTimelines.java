@@ -41,9 +41,15 @@ final class PartitionTimelines {
             this.partition = partition;
         }
 
-        /** Adds a leader that something saw in passing. */
-        void ledBy(long leader, long time) {
+        private void ledBy(long leader, long time) {
             if (!leaders.endsWith(leader)) leaders.add(time, leader);
+        }
+
+        /** A watched lane ignores an offline partition whose metadata hasn't changed, as no event would end that. */
+        void seenInPassing(long leader, long time) {
+            if (leader >= 0 || time < watchedSince) {
+                ledBy(leader, time);
+            }
         }
 
         /** Adds a leader that was reported by who reports each change. */

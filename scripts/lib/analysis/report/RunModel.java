@@ -170,8 +170,8 @@ final class RunModel {
             case RunEvent.Leader seen ->
                 partitions.of(seen.partition()).ifPresent(lane -> lane.watchedLeader(seen.node(), seen.at()));
             case RunEvent.SeenLeaders(long at, var leaders) ->
-                leaders.forEach(
-                        (partition, leader) -> partitions.of(partition).ifPresent(lane -> lane.ledBy(leader, at)));
+                leaders.forEach((partition, leader) ->
+                        partitions.of(partition).ifPresent(lane -> lane.seenInPassing(leader, at)));
             case RunEvent.Node seen -> nodeState(seen);
             case RunEvent.NodeChange change -> from = Math.min(from, change.at());
             case RunEvent.Link link -> {

@@ -1,6 +1,7 @@
 package scripts.lib.clients.group;
 
 import java.util.*;
+import scripts.lib.core.cli.Cli;
 
 /** How the members of a group share a topic. */
 public enum GroupProtocol {
@@ -22,6 +23,19 @@ public enum GroupProtocol {
 
     GroupProtocol(String... refused) {
         this.refused = List.of(refused);
+    }
+
+    /**
+     * Refuses the user's file if it has a setting that this protocol has no use for. The protocol itself may differ.
+     */
+    public void requireHonored(Properties file) {
+        List<String> names = refused.stream()
+                .filter(name -> file.containsKey(name) && !name.equals("group.protocol"))
+                .toList();
+        Cli.require(
+                names.isEmpty(),
+                "A group with the protocol '" + this + "' can't use " + String.join(", ", names)
+                        + ". Remove that from the client properties, or choose another --protocol.");
     }
 
     /** Removes the properties that the clients of this protocol reject. */

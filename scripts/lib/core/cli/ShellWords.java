@@ -45,7 +45,11 @@ public final class ShellWords {
 
         List<String> arguments = new ArrayList<>();
         while (token.find()) {
-            refuse(token.group("open") != null, lines, token, "A quote isn't closed");
+            refuse(
+                    token.group("open") != null,
+                    lines,
+                    token,
+                    "A quote isn't closed, or $'...' has an escape other than \\n, \\r or \\t");
             if (token.group("word") != null) {
                 Word word = unquote(token.group(), isWindows);
                 boolean isExpanded = word.active.matches("(?s).*(\\$[\\w{($]|`).*");

@@ -187,7 +187,7 @@ public class Faults {
 
     private List<Injector.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
         var fault = new FaultRequest(
-                List.of(target), FaultRequest.Mode.valueOf(signal.name()), true, cluster.session.timeout());
+                List.of(target), FaultRequest.Mode.valueOf(signal.name()), true, cluster.session.timeout(), false);
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
         AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());

@@ -61,6 +61,11 @@ record External(Clients clients, String killCommand, String startCommand) implem
         if (killCommand != null) {
             filled(killCommand, node, fault.mode().toString());
         }
+        if (fault.isTemporary() && killCommand != null && startCommand == null) {
+            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+        } else if (fault.isTemporary() && startCommand != null) {
+            requireRestorable(node);
+        }
     }
 
     @Override

@@ -9,13 +9,15 @@ import java.util.Locale;
  * harmful.
  *
  * @param effectTimeout how long to wait for evidence after the user's kill command has returned
+ * @param isTemporary whether the same command will restore the nodes
  */
-public record FaultRequest(List<String> targets, Mode mode, boolean isForced, Duration effectTimeout) {
+public record FaultRequest(
+        List<String> targets, Mode mode, boolean isForced, Duration effectTimeout, boolean isTemporary) {
     /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
     static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
 
     public FaultRequest(List<String> targets, Mode mode, boolean isForced) {
-        this(targets, mode, isForced, EFFECT_TIMEOUT);
+        this(targets, mode, isForced, EFFECT_TIMEOUT, false);
     }
 
     public enum Mode {

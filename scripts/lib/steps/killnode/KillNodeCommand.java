@@ -3,7 +3,6 @@ package scripts.lib.steps.killnode;
 import static scripts.lib.core.util.ExitCodes.INTERRUPTED;
 import static scripts.lib.core.util.ExitCodes.MISSED;
 import static scripts.lib.core.util.ExitCodes.OK;
-import static scripts.lib.core.util.ExitCodes.USAGE;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -141,17 +140,10 @@ public class KillNodeCommand implements Callable<Integer> {
             connection.announceCluster(output::say);
         }
 
-        boolean lacksStartCommand = accessOptions.access().isExternal() && accessOptions.startCommand == null;
-        if (lasting != null
-                && !restore
-                && lacksStartCommand
-                && (!dryRun || injector.runtime().canAct())) {
-            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
-        }
-
         Duration effectTimeout =
                 lasting == null ? connection.timeout : Collections.min(List.of(lasting, connection.timeout));
-        FaultRequest fault = new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout);
+        FaultRequest fault =
+                new FaultRequest(InputParser.expandStdin(targets), mode, force, effectTimeout, lasting != null);
         if (restore) {
             restoreNodes(injector, injector.resolveForRestore(fault.targets()), report);
         } else if (dryRun) {

@@ -88,7 +88,9 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
             List<Integer> failingBrokers =
                     reachable.stream().filter(failing::contains).toList();
             topics = TopicEvidence.query(client.admin(), peers, failingBrokers, clients.timeoutMs());
-            obstacle = topics.findObstacle(contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()));
+            List<Integer> unlisted = idsOf(
+                    node -> failing.contains(node.id()) && !node.isBroker() && node.state() == Target.State.UNKNOWN);
+            obstacle = topics.findObstacle(contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()), unlisted);
         } catch (ExecutionException e) {
             obstacle = Optional.of(String.valueOf(e.getCause().getMessage()));
         }

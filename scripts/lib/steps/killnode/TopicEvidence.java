@@ -70,8 +70,15 @@ record TopicEvidence(List<PartitionReplicas> partitions, int hiddenCount, Set<St
         return brokers;
     }
 
-    /** Returns why nothing can be predicted for these partitions, if that is so. */
-    Optional<String> findObstacle(boolean isApacheKafka, List<Integer> listedBrokers) {
+    /**
+     * Returns why nothing can be predicted for these partitions, if that is so.
+     *
+     * @param unlistedTargets the failing nodes that look like controllers. A partition that one leads seems offline.
+     */
+    Optional<String> findObstacle(boolean isApacheKafka, List<Integer> listedBrokers, List<Integer> unlistedTargets) {
+        if (partitions.stream().anyMatch(each -> unlistedTargets.stream().anyMatch(each.replicas()::contains))) {
+            return Optional.of("a node has replicas, but is starting or lacks the listener that you connected to");
+        }
         if (!partitions.stream().allMatch(each -> each.followsKafkasRules(isApacheKafka, listedBrokers))) {
             return Optional.of("the server's metadata doesn't follow Apache Kafka's rules");
         }

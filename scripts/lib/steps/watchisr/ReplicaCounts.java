@@ -15,7 +15,9 @@ public record ReplicaCounts(int online, int partitions, int underReplicated, int
         int replicas = 0;
         for (PartitionReplicas partition : partitions) {
             PartitionState state = partition.state(downBrokers, canElectLeader);
-            online += state == PartitionState.NO_LEADER ? 0 : 1;
+            boolean isOnline =
+                    partition.replicas().isEmpty() ? partition.isOnline() : state != PartitionState.NO_LEADER;
+            online += isOnline ? 1 : 0;
             underReplicated += state == PartitionState.HEALTHY
                             || partition.missing(downBrokers).isEmpty()
                     ? 0

@@ -121,7 +121,7 @@ class MistakenCommandTest {
     @Test
     void aDryRunShowsTheBrokersDefaultsAndCreatesNothing() throws Exception {
         var plan = run(CreateTopic::run, "a --partitions -1 --replication-factor -1 --dry-run --json")
-                .exits(Cli.REFUSED)
+                .exits(Cli.OK)
                 .event("topic-plan");
 
         assertEquals(
@@ -192,7 +192,7 @@ class MistakenCommandTest {
     @Test
     void aDryRunOfAKillPrintsItsForecastAsJson() throws Exception {
         Event forecast = new Event(run(KillNode::run, "1 2 --runtime external --dry-run --json")
-                .exits(Cli.OK)
+                .exits(Cli.REFUSED)
                 .event("forecast"));
 
         assertEquals(true, forecast.value("refused"));

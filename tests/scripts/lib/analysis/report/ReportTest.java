@@ -211,6 +211,16 @@ public class ReportTest {
     }
 
     @Test
+    void aWatchedPartitionKeepsItsLeaderIfOnlyAPauseMadeItOffline() throws Exception {
+        PlantedRun run = PlantedRun.controllerKilled().led(17, 0, 3, 5, 3, 2);
+        run.event(18, "watch-isr", "offline", "topic", "critical_data", "partition", 0);
+
+        List<?> parts = list(page(run.inOrder(), folder).get("partitions"));
+
+        assertEquals(List.of(1, -2, 3), map(parts.get(0)).get("leader"));
+    }
+
+    @Test
     void aStreamOnStdinInAnyOrderIsTheSameRun() throws Exception {
         PlantedRun run = PlantedRun.controllerKilled();
         Map<?, ?> a = page(run, folder.resolve("a"));

@@ -1,13 +1,21 @@
 package scripts.lib.clients.group;
 
 import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import scripts.ResilientConsumer;
+import scripts.lib.core.cli.Cli;
+import support.TestCluster;
 
 /** Proves that a group takes the client properties of an application, whatever its protocol. */
 class GroupProtocolTest {
@@ -33,5 +41,20 @@ class GroupProtocolTest {
         }
         properties.put("group.protocol", protocol.toString());
         new KafkaConsumer<>(properties, bytes, bytes).close(CloseOptions.timeout(Duration.ZERO));
+    }
+
+    @Test
+    void aSettingThatTheProtocolWouldIgnoreIsRefused(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("consumer.properties"), "session.timeout.ms=6000\n");
+
+        var run = TestCluster.run(
+                ResilientConsumer::run,
+                "--topic=t",
+                "--protocol=consumer",
+                "--command-config=" + file,
+                "-b",
+                "localhost:1");
+
+        assertTrue(run.exits(Cli.USAGE).err().contains("can't use session.timeout.ms"), run.toString());
     }
 }

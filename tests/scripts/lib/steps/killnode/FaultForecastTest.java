@@ -138,7 +138,7 @@ class FaultForecastTest {
     void aLaggingVoterDoesNotKeepTheQuorum() throws Exception {
         brokers.lagging = Set.of(3);
 
-        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE", "doubtful");
+        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE", "doubtful HARM");
         assertEffects(forecast(3), "holds", "partitions");
     }
 

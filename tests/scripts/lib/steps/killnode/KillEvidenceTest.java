@@ -113,7 +113,7 @@ class KillEvidenceTest {
 
         String command = "touch " + started + "; until [ -e " + done + " ]; do sleep 0.05; done";
         var access = new Access(RuntimeKind.EXTERNAL, directory, command, null);
-        var fault = new FaultRequest(List.of("" + node), FaultRequest.Mode.KILL, true, timeout);
+        var fault = new FaultRequest(List.of("" + node), FaultRequest.Mode.KILL, true, timeout, false);
         return access.open(TestCluster.PATIENCE, (addresses, file) -> {}, brokers::clients)
                 .inject(fault, new Injector.Listener() {})
                 .done()

@@ -62,6 +62,37 @@ class RestartAgreementTest {
     }
 
     @Test
+    void aNodeThatCouldNotBeRestoredIsNotKilled() throws Exception {
+        start(PlantedBrokers.Kind.PART_LISTENER);
+        brokers.voters = List.of(1, 2);
+
+        var run = run(KillNode::run, "3 --force --for=1s --kill-command=false --start-command={host}");
+
+        assertTrue(run.exits(Cli.REFUSED).err().contains("no usable address"), run.toString());
+        assertFalse(run.err().contains("About to"), run.toString());
+    }
+
+    @Test
+    void aBrokerThatIsNotListedHasAnUnknownImpact() throws Exception {
+        start(PlantedBrokers.Kind.PART_LISTENER);
+        brokers.voters = List.of(1, 2);
+        brokers.replicas = List.of(3);
+        brokers.isr = List.of(3);
+
+        assertTrue(forecast(3, true).err().contains("lacks the listener"));
+    }
+
+    @Test
+    void theOnlyReplicaMayBeServingAlthoughItsBrokerHasStoppedFetchingMetadata() throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.replicas = List.of(3);
+        brokers.isr = List.of(3);
+        brokers.lastFetchMs.put(3, 1L);
+
+        assertTrue(forecast(3, true).err().contains("may go offline"));
+    }
+
+    @Test
     void aForcedDryRunSucceeds() throws Exception {
         start(PlantedBrokers.Kind.KAFKA_4);
 

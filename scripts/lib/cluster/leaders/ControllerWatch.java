@@ -1,5 +1,6 @@
 package scripts.lib.cluster.leaders;
 
+import java.time.temporal.ChronoUnit;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -132,6 +133,11 @@ final class ControllerWatch {
         }
 
         Instant at = newEpoch == describedEpoch && newEpoch != epoch ? describedAt : null;
+        if (!hasReported && node != NONE && at == null) {
+            // The first controller was in office by now, whether or not it has been asked directly.
+            at = Instant.now().truncatedTo(ChronoUnit.MICROS);
+        }
+
         hasReported = true;
         controller = node;
         epoch = newEpoch;

@@ -29,7 +29,7 @@ import support.TestCluster;
 /** Tests that the engine of kill-node reports a fault or a restart only if it has happened. */
 class FaultReportTest {
     private static final FaultRequest PAUSE =
-            new FaultRequest(List.of("1"), FaultRequest.Mode.PAUSE, true, TestCluster.PATIENCE);
+            new FaultRequest(List.of("1"), FaultRequest.Mode.PAUSE, true, TestCluster.PATIENCE, false);
 
     private final List<String> reports = new CopyOnWriteArrayList<>();
     private final Injector.Listener listener = new Injector.Listener() {

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 081e2680
+// The formatter notices an edit by this checksum: a92c495e
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3440,7 +3440,11 @@ public class PerfTest implements Callable<Integer> {
                             .findFirst()
                             .ifPresent(name -> linesByName.put(
                                     name,
-                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                                    String.format(
+                                            Locale.ROOT,
+                                            setting.lines,
+                                            file.get(name),
+                                            isScram ? "scram.Scram" : "plain.Plain")));
                 }
             }
             return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 0b63c151
+// The formatter notices an edit by this checksum: ef246049
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -2434,7 +2434,11 @@ public class ResilientProducer implements Callable<Integer> {
                             .findFirst()
                             .ifPresent(name -> linesByName.put(
                                     name,
-                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                                    String.format(
+                                            Locale.ROOT,
+                                            setting.lines,
+                                            file.get(name),
+                                            isScram ? "scram.Scram" : "plain.Plain")));
                 }
             }
             return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "

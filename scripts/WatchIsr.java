@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: a28cc284
+// The formatter notices an edit by this checksum: 1ee715ac
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -4264,7 +4264,11 @@ public class WatchIsr implements Callable<Integer> {
                             .findFirst()
                             .ifPresent(name -> linesByName.put(
                                     name,
-                                    setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                                    String.format(
+                                            Locale.ROOT,
+                                            setting.lines,
+                                            file.get(name),
+                                            isScram ? "scram.Scram" : "plain.Plain")));
                 }
             }
             return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "

@@ -135,11 +135,16 @@ public class ScreenTest {
         terminal.await(
                 "in sync again",
                 s -> viewIsWhole(s) && s.contains("\nin-sync replicas 48 of 48 | URP 0 | offline 0 of 16\n"));
-        assertTrue(
-                Pattern.compile("(?m)^[\\d:.]{12} broker " + victim + " left 16 ISRs[\\s|]+in-sync replicas 32 of 48")
-                        .matcher(terminal.lines())
-                        .find(),
-                "the changes stand above: " + terminal.lines());
+
+        // The replicas count as missing once the node is known to be dead, which can be before it is fenced.
+        for (String change : List.of(
+                "broker " + victim + " left 16 ISRs", "(broker \\d left 16 ISRs[\\s|]+)?in-sync replicas 32 of 48")) {
+            assertTrue(
+                    Pattern.compile("(?m)^[\\d:.]{12} " + change)
+                            .matcher(terminal.lines())
+                            .find(),
+                    "the changes stand above: " + terminal.lines());
+        }
         terminal.keys("C-c");
         terminal.await("its end", s -> s.contains("EXIT 130"));
         assertTrue(

@@ -146,28 +146,30 @@ class HealthEvidenceTest {
         brokers.minInSyncByBroker.put("3", 3);
 
         assertOutput(Cli.REFUSED, "Writes with acks=all would fail for 3 partitions", health("--restart=1"));
-        assertTrue(forecastOfKill().contains("3 fall under min ISR"), forecastOfKill());
+        assertTrue(forecastOfKill(Cli.OK).contains("3 fall under min ISR"), forecastOfKill(Cli.OK));
     }
 
     @Test
     void killNodeDoesNotCountALaggingVoter() {
         brokers.lagging = Set.of(3);
 
-        assertTrue(forecastOfKill().contains("1 of 3 voters remains, so the quorum is lost"), forecastOfKill());
+        assertTrue(
+                forecastOfKill(Cli.REFUSED).contains("1 of 3 voters remains, so the quorum is lost"),
+                forecastOfKill(Cli.REFUSED));
     }
 
     @Test
     void killNodeRefusesIfATopicMayBeHidden() {
-        String forecast = forecastOfKill();
+        String forecast = forecastOfKill(Cli.OK);
         assertTrue(forecast.contains("links between the remaining nodes can't be checked"), forecast);
         assertFalse(forecast.contains("--force"), forecast);
 
         brokers.hidesTopics = true;
-        forecast = forecastOfKill();
+        forecast = forecastOfKill(Cli.REFUSED);
         assertTrue(forecast.contains("The impact on 1 topic is unknown") && forecast.contains("--force"), forecast);
 
         brokers.storedTopic = Optional.empty();
-        forecast = forecastOfKill();
+        forecast = forecastOfKill(Cli.REFUSED);
         assertTrue(forecast.contains("The impact on partitions is unknown") && forecast.contains("--force"), forecast);
     }
 
@@ -275,11 +277,11 @@ class HealthEvidenceTest {
     void capsMinIsrOnlySinceKafka37() {
         brokers.minInSync = 4;
         assertOutput(Cli.OK, "The cluster is healthy", health());
-        assertTrue(forecastOfKill().contains("3 fall under min ISR"));
+        assertTrue(forecastOfKill(Cli.OK).contains("3 fall under min ISR"));
 
         brokers.metadataVersion = METADATA_VERSION_OF_3_6;
         assertOutput(Cli.MISSED, "lower min.insync.replicas", health());
-        assertTrue(forecastOfKill().contains("already fail in 3 partitions"));
+        assertTrue(forecastOfKill(Cli.OK).contains("already fail in 3 partitions"));
     }
 
     @Test
@@ -297,13 +299,12 @@ class HealthEvidenceTest {
     void killNodeReportsAMissingMinIsr() {
         brokers.hidesSettings = true;
 
-        assertTrue(forecastOfKill().contains("The impact on partitions is unknown"));
+        assertTrue(forecastOfKill(Cli.REFUSED).contains("The impact on partitions is unknown"));
     }
 
-    private String forecastOfKill() {
-        return TestCluster.run(
-                        KillNode::run, "1", "--dry-run", "--force", "--runtime=external", "-b", brokers.address())
-                .exits(Cli.OK)
+    private String forecastOfKill(int exitCode) {
+        return TestCluster.run(KillNode::run, "1", "--dry-run", "--runtime=external", "-b", brokers.address())
+                .exits(exitCode)
                 .err();
     }
 }

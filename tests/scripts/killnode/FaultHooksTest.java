@@ -159,7 +159,9 @@ class FaultHooksTest {
                 Files.readAllLines(file).stream().sorted().toList(),
                 child.text());
         for (int id : NodeSpec.IDS) {
-            assertTrue(child.text().contains("Restored node " + id + " (" + NodeSpec.name(id) + ")."), child.text());
+            assertTrue(
+                    child.text().contains("Ran the start command for node " + id + " (" + NodeSpec.name(id) + ")."),
+                    child.text());
         }
     }
 }

@@ -107,7 +107,11 @@ public final class ClientFile {
                         .findFirst()
                         .ifPresent(name -> linesByName.put(
                                 name,
-                                setting.lines.formatted(file.get(name), isScram ? "scram.Scram" : "plain.Plain")));
+                                String.format(
+                                        Locale.ROOT,
+                                        setting.lines,
+                                        file.get(name),
+                                        isScram ? "scram.Scram" : "plain.Plain")));
             }
         }
         return Optional.of("the Java client would ignore " + String.join(", ", linesByName.keySet()) + ". It needs "

@@ -26,7 +26,7 @@ import support.TestCluster;
 
 /** Tests that commands which change a shared cluster warn about the effect on its other users. */
 class SharedClusterWarningsTest {
-    private static final String BLOCKED_WRITES_WARNING = ". Writes with acks=all stop in 1 topic: t.\n";
+    private static final String BLOCKED_WRITES_WARNING = ". Writes with acks=all stop in 1 topic: t. ";
 
     private PlantedBrokers brokers;
 

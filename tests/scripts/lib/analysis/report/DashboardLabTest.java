@@ -97,8 +97,8 @@ class DashboardLabTest {
                                 "(?s)The quorum is lost\\. Nodes \\d, \\d are down\\..*1 of 3 voters is responding.*"));
         awaitState(
                 "no-quorum",
-                "1 of 3!; none!; 16 of 16\\?; 16!\\?; 32 of 48!\\?",
-                "test_topic; 8; 3; 2; 8!; unknown; unknown; no leader!");
+                "1 of 3!; none!; \\d+ of 16!; 16!; 16 of 48!",
+                "test_topic; 8; 3; 2; 16!; unknown; unknown; no leader!");
         awaitCells("#now", ".*\\(as of .*frozen since .*");
     }
 

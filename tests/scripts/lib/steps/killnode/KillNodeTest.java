@@ -350,7 +350,7 @@ class KillNodeTest {
 
                 assertEquals(Cli.INTERRUPTED, child.interrupt());
                 assertTrue(Files.exists(temp.resolve("started-3")), child.text());
-                assertTrue(child.text().contains("Restored node 3"), child.text());
+                assertTrue(child.text().contains("Ran the start command for node 3"), child.text());
             } finally {
                 child.process().destroyForcibly();
             }

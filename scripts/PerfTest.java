@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: a92c495e
+// The formatter notices an edit by this checksum: c12d9e54
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -2794,7 +2794,7 @@ public class PerfTest implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
+         * Returns the unhealthy partitions, with the most severe first. One with only a leader has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -2803,7 +2803,7 @@ public class PerfTest implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
+                if (state != PartitionState.HEALTHY && !(partition.replicas().isEmpty() && partition.isOnline())) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ef246049
+// The formatter notices an edit by this checksum: 4da4f1cb
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -1816,7 +1816,7 @@ public class ResilientProducer implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
+         * Returns the unhealthy partitions, with the most severe first. One with only a leader has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -1825,7 +1825,7 @@ public class ResilientProducer implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
+                if (state != PartitionState.HEALTHY && !(partition.replicas().isEmpty() && partition.isOnline())) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 1ee715ac
+// The formatter notices an edit by this checksum: e28b2b9a
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -2808,7 +2808,7 @@ public class WatchIsr implements Callable<Integer> {
     public record AffectedPartition(
             PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
         /**
-         * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
+         * Returns the unhealthy partitions, with the most severe first. One with only a leader has no known state.
          *
          * @param canElectLeader whether an active controller is available to replace a dead leader
          */
@@ -2817,7 +2817,7 @@ public class WatchIsr implements Callable<Integer> {
             List<AffectedPartition> affected = new ArrayList<>();
             for (PartitionReplicas partition : partitions) {
                 PartitionState state = partition.state(downBrokers, canElectLeader);
-                if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
+                if (state != PartitionState.HEALTHY && !(partition.replicas().isEmpty() && partition.isOnline())) {
                     affected.add(new AffectedPartition(
                             partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
                 }

@@ -11,7 +11,7 @@ import java.util.*;
 public record AffectedPartition(
         PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing) {
     /**
-     * Returns the unhealthy partitions, with the most severe first. One without replicas has no known state.
+     * Returns the unhealthy partitions, with the most severe first. One with only a leader has no known state.
      *
      * @param canElectLeader whether an active controller is available to replace a dead leader
      */
@@ -20,7 +20,7 @@ public record AffectedPartition(
         List<AffectedPartition> affected = new ArrayList<>();
         for (PartitionReplicas partition : partitions) {
             PartitionState state = partition.state(downBrokers, canElectLeader);
-            if (state != PartitionState.HEALTHY && !partition.replicas().isEmpty()) {
+            if (state != PartitionState.HEALTHY && !(partition.replicas().isEmpty() && partition.isOnline())) {
                 affected.add(new AffectedPartition(
                         partition, state, partition.liveIsr(downBrokers), partition.missing(downBrokers)));
             }

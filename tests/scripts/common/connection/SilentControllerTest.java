@@ -44,7 +44,7 @@ class SilentControllerTest {
                 assertTrue(hasOtherLeader(watch.get(), paused), watch.get().toString());
             }
         } finally {
-            TestCluster.startNode("" + paused, TestCluster.PATIENT).exits(0);
+            TestCluster.startNode("" + paused).exits(0);
         }
     }
 

@@ -308,7 +308,9 @@ public final class ClusterObserver implements AutoCloseable {
                 .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                 .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                 .toList();
-        state.activeQuorum().filter(any -> seen.followsNewCluster).ifPresent(quorum -> spareBrokers(quorum, brokers));
+        state.activeQuorum()
+                .filter(any -> seen.followsNewCluster && state.hasTriedAllPorts())
+                .ifPresent(quorum -> spareBrokers(quorum, brokers));
 
         // While a leader is silent, every broker would forward the request to it, until another has been elected.
         boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT

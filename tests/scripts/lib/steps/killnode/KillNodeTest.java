@@ -215,9 +215,6 @@ class KillNodeTest {
         Effect effect = ForecastText.aboutPartitions(forecast, 5).getLast();
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");
         boolean namesTopics = !counts.equals(effect.sentence());
-
-        // Topic b has a partition that is offline already, which only changes the wording.
-        counts = counts.replace(" more", "");
         assertEquals(!counts.contains(" 0 go offline"), effect.isHarmful(), effect.sentence());
         assertEquals(counts.contains(" 0 fall") && !effect.isHarmful(), !namesTopics);
         return counts;
@@ -242,7 +239,7 @@ class KillNodeTest {
     @Test
     void withoutAQuorumNobodyLeadsWhatTheKilledOnesLed() {
         // Killing two at once takes the quorum that would elect.
-        String counts = "Of 5 partitions, 1 falls under min ISR and 2 go offline";
+        String counts = "Of 5 partitions, 1 more falls under min ISR and 2 more go offline";
         assertEquals(counts + ".", partitions(combined(1), Set.of(), 2, 3));
         // The quorum is lost already, and node 3 is down with what it led: killing node 1 takes two more.
         assertEquals(

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 30404de6
+// The formatter notices an edit by this checksum: 3082889b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -2340,6 +2340,8 @@ public class KillNode implements Callable<Integer> {
 
             if (state.status() == QuorumStatus.DENIED) {
                 throw new Exit(FAILED, Effect.QUORUM_DENIED + " Specify the node by its ID.");
+            } else if (state.status() == QuorumStatus.NOT_SHOWN) {
+                throw new Exit(INCOMPLETE, ClusterState.HIDDEN_LEADER);
             } else if (state.status() == QuorumStatus.UNSUPPORTED) {
                 try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                     return client.admin().describeCluster().controller().get().id();
@@ -3220,7 +3222,6 @@ public class KillNode implements Callable<Integer> {
         private Scope scope;
         private Route quorumRoute;
         private long quorumAskedMs;
-        private long routedEpoch = -1;
         private long votersAskedMs = -DETOUR_MS;
 
         private enum Purpose {
@@ -3437,8 +3438,8 @@ public class KillNode implements Callable<Integer> {
         }
 
         /**
-         * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
-         * one by one, and the controllers themselves if they seem to have a leader.
+         * A broker forwards the request, and waits 30 s for a silent controller, even if another has been elected. So
+         * further brokers are asked one by one, and the controllers themselves if they seem to have a leader.
          */
         private void askQuorum(ClusterState state) {
             seen.onQuorumAsked(nowMs());
@@ -3446,20 +3447,10 @@ public class KillNode implements Callable<Integer> {
                     .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                     .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                     .toList();
-            state.activeQuorum()
-                    .filter(any -> seen.followsNewCluster && state.hasTriedAllPorts())
-                    .ifPresent(quorum -> spareBrokers(quorum, brokers));
-
-            // While a leader is silent, every broker would forward the request to it, until another has been elected.
-            boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
-                    && state.sample()
-                            .filter(quorum -> quorum.leader() == quorumRoute.id)
-                            .isPresent();
             boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
             boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-            boolean hasFailed = !isSilentLeader
-                    && (state.portOf(quorumRoute.id).hasFailed()
-                            || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
+            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
+                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
             if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
                 quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
                 quorumAskedMs = nowMs();
@@ -3475,24 +3466,6 @@ public class KillNode implements Callable<Integer> {
                 state.voters().stream()
                         .filter(voter -> !voter.isEmpty())
                         .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
-            }
-        }
-
-        /**
-         * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
-         * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
-         */
-        private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
-            if (quorum.epoch() != routedEpoch
-                    && !quorumRoute.isController
-                    && !brokers.isEmpty()
-                    && lineOf(quorumRoute).isFree()) {
-                routedEpoch = quorum.epoch();
-                Route preferred = brokers.stream()
-                        .filter(route -> route.id == quorum.leader())
-                        .findAny()
-                        .orElse(brokers.getFirst());
-                quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
             }
         }
 
@@ -4046,6 +4019,11 @@ public class KillNode implements Callable<Integer> {
             Set<Integer> running,
             Set<Integer> seenFetching,
             List<Node> usableBrokers) {
+        /** Explains the status NOT_SHOWN. A broker keeps the controller's address until a request to it has failed. */
+        public static final String HIDDEN_LEADER =
+                "There is an active controller, because the metadata advances, but no broker names it. If the previous"
+                        + " one fell silent, the brokers keep waiting for that one for 30 s.";
+
         public Optional<QuorumSample> activeQuorum() {
             return sample.filter(any -> status == QuorumStatus.ACTIVE);
         }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e94af891
+// The formatter notices an edit by this checksum: 30ad064f
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -233,9 +233,6 @@ public class WatchIsr implements Callable<Integer> {
     static final class Poller implements AutoCloseable {
         private static final int CONTROLLER_TIMEOUT_MS = 1_500;
 
-        /** If there is a controller, this is enough time to ask it through other nodes. */
-        private static final int DETOUR_MS = 6_000;
-
         private final Clients clients;
         final ClusterObserver observer;
         final TopicReader topicReader;
@@ -285,9 +282,7 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns true once every port has been tried, and it is known whether there is an active controller. */
         boolean isComplete() {
-            boolean isQuorumKnown = state.isConclusive()
-                    || state.sample().isPresent()
-                    || (state.status() == QuorumStatus.NOT_SHOWN && state.unansweredMs() > DETOUR_MS);
+            boolean isQuorumKnown = state.isConclusive() || state.sample().isPresent() || state.isLeaderHidden();
             return topics.latest != null && state.hasTriedAllPorts() && isQuorumKnown;
         }
 
@@ -2327,7 +2322,6 @@ public class WatchIsr implements Callable<Integer> {
         private Scope scope;
         private Route quorumRoute;
         private long quorumAskedMs;
-        private long routedEpoch = -1;
         private long votersAskedMs = -DETOUR_MS;
 
         private enum Purpose {
@@ -2499,8 +2493,8 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /**
-         * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
-         * one by one, and the controllers themselves if they seem to have a leader.
+         * A broker forwards the request, and waits 30 s for a silent controller, even if another has been elected. So
+         * further brokers are asked one by one, and the controllers themselves if they seem to have a leader.
          */
         private void askQuorum(ClusterState state) {
             seen.onQuorumAsked(nowMs());
@@ -2508,20 +2502,10 @@ public class WatchIsr implements Callable<Integer> {
                     .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                     .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                     .toList();
-            state.activeQuorum()
-                    .filter(any -> seen.followsNewCluster && state.hasTriedAllPorts())
-                    .ifPresent(quorum -> spareBrokers(quorum, brokers));
-
-            // While a leader is silent, every broker would forward the request to it, until another has been elected.
-            boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
-                    && state.sample()
-                            .filter(quorum -> quorum.leader() == quorumRoute.id)
-                            .isPresent();
             boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
             boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-            boolean hasFailed = !isSilentLeader
-                    && (state.portOf(quorumRoute.id).hasFailed()
-                            || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
+            boolean hasFailed = state.portOf(quorumRoute.id).hasFailed()
+                    || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
             if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
                 quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
                 quorumAskedMs = nowMs();
@@ -2537,24 +2521,6 @@ public class WatchIsr implements Callable<Integer> {
                 state.voters().stream()
                         .filter(voter -> !voter.isEmpty())
                         .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
-            }
-        }
-
-        /**
-         * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
-         * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
-         */
-        private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
-            if (quorum.epoch() != routedEpoch
-                    && !quorumRoute.isController
-                    && !brokers.isEmpty()
-                    && lineOf(quorumRoute).isFree()) {
-                routedEpoch = quorum.epoch();
-                Route preferred = brokers.stream()
-                        .filter(route -> route.id == quorum.leader())
-                        .findAny()
-                        .orElse(brokers.getFirst());
-                quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
             }
         }
 
@@ -3201,6 +3167,13 @@ public class WatchIsr implements Callable<Integer> {
             Set<Integer> running,
             Set<Integer> seenFetching,
             List<Node> usableBrokers) {
+        /** By this time, the controllers would have responded if this client could ask them directly. */
+        private static final long HIDDEN_AFTER_MS = 6_000;
+
+        public boolean isLeaderHidden() {
+            return status == QuorumStatus.NOT_SHOWN && unansweredMs > HIDDEN_AFTER_MS;
+        }
+
         public Optional<QuorumSample> activeQuorum() {
             return sample.filter(any -> status == QuorumStatus.ACTIVE);
         }

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
 import support.NodeCertificates;
 import support.Repository;
 import support.RestartTrial;
@@ -170,12 +171,27 @@ class SeededHealthTest {
                 run.code() == Cli.OK && run.event("forecast").get("refused").equals(false);
         log.add("kill-node " + node + ": " + (wouldKill ? "yes" : "no"));
 
+        requireSameImpact(health, run);
+
         String reason = health.code() == Cli.REFUSED ? health.out() : "";
         boolean losesLeader = reason.contains("this client can't reach broker") && !reason.contains("no-leader");
         if (reason.contains("\"quorumHolds\":false") || losesLeader) {
             assertFalse(wouldKill, plan + "\n" + health + "\n" + run);
         } else if (plan.faults().isEmpty() && health.code() == Cli.OK) {
             assertTrue(wouldKill, plan + "\n" + run);
+        }
+    }
+
+    /** A fault can change a cluster between the two commands, so only a sound one is compared. */
+    private void requireSameImpact(TestCluster.Run health, TestCluster.Run kill) throws Exception {
+        if (plan.faults().isEmpty()) {
+            long stops = new Event(health.event("health"))
+                    .object("restart").orElseThrow().objects("stops").stream()
+                            .mapToLong(topic -> topic.whole("partitions"))
+                            .sum();
+            int faults =
+                    new Event(kill.event("forecast")).objects("partitionFaults").size();
+            assertEquals(stops, faults, plan + "\n" + health + "\n" + kill);
         }
     }
 

@@ -40,6 +40,7 @@ final class ControllerWatch {
     private long epoch = NONE;
     private boolean hasReported;
     private boolean hasSaidUnsupported;
+    private boolean wasHidden;
 
     /** The latest epoch that a controller has described itself, and when it was first asked in that epoch. */
     private long describedEpoch = NONE;
@@ -118,7 +119,10 @@ final class ControllerWatch {
         } else if (state.status() == QuorumStatus.UNSUPPORTED && !hasSaidUnsupported) {
             hasSaidUnsupported = true;
             reporter.say("This cluster reports no KRaft quorum, so controller elections won't be shown.");
+        } else if (state.isLeaderHidden() && !wasHidden) {
+            reporter.say(ClusterState.HIDDEN_LEADER);
         }
+        wasHidden = state.isLeaderHidden() || (wasHidden && !state.isConclusive());
 
         // The responses of one round arrive one by one, so the last of them may still show that there is a leader.
         if (state.status().isLeaderless() && nowNanos - ledNanos > LeaderLink.CALM) {

@@ -28,6 +28,17 @@ public record ClusterState(
         Set<Integer> seenFetching,
         List<Node> usableBrokers) {
 
+    /** Explains the status NOT_SHOWN. A broker keeps the controller's address until a request to it has failed. */
+    public static final String HIDDEN_LEADER = "There is an active controller, because the metadata advances, but no"
+            + " broker names it. If the previous one fell silent, the brokers keep waiting for that one for 30 s.";
+
+    /** By this time, the controllers would have responded if this client could ask them directly. */
+    private static final long HIDDEN_AFTER_MS = 6_000;
+
+    public boolean isLeaderHidden() {
+        return status == QuorumStatus.NOT_SHOWN && unansweredMs > HIDDEN_AFTER_MS;
+    }
+
     public Optional<QuorumSample> activeQuorum() {
         return sample.filter(any -> status == QuorumStatus.ACTIVE);
     }

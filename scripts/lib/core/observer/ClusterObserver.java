@@ -72,7 +72,6 @@ public final class ClusterObserver implements AutoCloseable {
     private Scope scope;
     private Route quorumRoute;
     private long quorumAskedMs;
-    private long routedEpoch = -1;
     private long votersAskedMs = -DETOUR_MS;
 
     private enum Purpose {
@@ -299,8 +298,8 @@ public final class ClusterObserver implements AutoCloseable {
     }
 
     /**
-     * A broker forwards the request, and waits 30 s if the controller is paused. So further brokers are asked only
-     * one by one, and the controllers themselves if they seem to have a leader.
+     * A broker forwards the request, and waits 30 s for a silent controller, even if another has been elected. So
+     * further brokers are asked one by one, and the controllers themselves if they seem to have a leader.
      */
     private void askQuorum(ClusterState state) {
         seen.onQuorumAsked(nowMs());
@@ -308,20 +307,10 @@ public final class ClusterObserver implements AutoCloseable {
                 .filter(broker -> state.portOf(broker.id()) == PortState.RESPONDS)
                 .map(broker -> Route.toBroker(Purpose.QUORUM, broker))
                 .toList();
-        state.activeQuorum()
-                .filter(any -> seen.followsNewCluster && state.hasTriedAllPorts())
-                .ifPresent(quorum -> spareBrokers(quorum, brokers));
-
-        // While a leader is silent, every broker would forward the request to it, until another has been elected.
-        boolean isSilentLeader = state.portOf(quorumRoute.id) == PortState.SILENT
-                && state.sample()
-                        .filter(quorum -> quorum.leader() == quorumRoute.id)
-                        .isPresent();
         boolean hasLeader = state.status() == QuorumStatus.NOT_SHOWN;
         boolean isStuck = nowMs() - quorumAskedMs > (hasLeader ? LATE_MS : DETOUR_MS);
-        boolean hasFailed = !isSilentLeader
-                && (state.portOf(quorumRoute.id).hasFailed()
-                        || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0));
+        boolean hasFailed =
+                state.portOf(quorumRoute.id).hasFailed() || (lineOf(quorumRoute).isFree() && state.unansweredMs() > 0);
         if ((isStuck || hasFailed) && state.unansweredMs() > 0 && !brokers.isEmpty()) {
             quorumRoute = brokers.get((brokers.indexOf(quorumRoute) + 1) % brokers.size());
             quorumAskedMs = nowMs();
@@ -337,24 +326,6 @@ public final class ClusterObserver implements AutoCloseable {
             state.voters().stream()
                     .filter(voter -> !voter.isEmpty())
                     .forEach(voter -> askQuorumAt(Route.toController(Purpose.QUORUM, voter)));
-        }
-    }
-
-    /**
-     * A watch always has a request in flight, which blocks its broker if the leader falls silent. So after each
-     * election, it turns to the leader's own broker, or else to the first, and all watches leave the others free.
-     */
-    private void spareBrokers(QuorumSample quorum, List<Route> brokers) {
-        if (quorum.epoch() != routedEpoch
-                && !quorumRoute.isController
-                && !brokers.isEmpty()
-                && lineOf(quorumRoute).isFree()) {
-            routedEpoch = quorum.epoch();
-            Route preferred = brokers.stream()
-                    .filter(route -> route.id == quorum.leader())
-                    .findAny()
-                    .orElse(brokers.getFirst());
-            quorumRoute = lineOf(preferred).isFree() ? preferred : quorumRoute;
         }
     }
 

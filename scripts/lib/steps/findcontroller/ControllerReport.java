@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 import scripts.lib.core.cli.Output;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.kafka.ClusterNodes;
+import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.util.ExitCodes.Exit;
 
@@ -36,6 +37,11 @@ final class ControllerReport implements Finder.Listener {
         String state = term.equals(Finder.Term.NONE) ? "no active controller" : leader;
         output.emit("controller", new ControllerEvent(term.controller(), term.epoch(), null, null));
         output.print(Output.timestamp(Instant.now()) + " " + state);
+    }
+
+    @Override
+    public void onHiddenLeader() {
+        output.say(ClusterState.HIDDEN_LEADER);
     }
 
     void printZooKeeperController(int id) {

@@ -1,6 +1,7 @@
 package scripts.lib.steps.findcontroller;
 
 import static scripts.lib.core.util.ExitCodes.FAILED;
+import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
 import static scripts.lib.core.util.ExitCodes.NO_CONTROLLER;
 
 import java.util.Objects;
@@ -37,6 +38,9 @@ public final class Finder {
         try (ClusterObserver observer = observe(ClusterObserver.Scope.QUORUM)) {
             ClusterState state = observer.await(Finder::isFinal, clients.timeout());
             requireDescribable(state, observer);
+            if (state.status() == QuorumStatus.NOT_SHOWN) {
+                throw new Exit(INCOMPLETE, ClusterState.HIDDEN_LEADER);
+            }
             return state.activeQuorum()
                     .<ControllerResult>map(quorum -> new ControllerResult.Elected(quorum, state.brokers()))
                     .orElseGet(() -> survey(state));
@@ -58,6 +62,7 @@ public final class Finder {
     /** Reports the active controller to the listener, and then every change. A late response isn't a change. */
     public void watchUntil(BooleanSupplier isDone) throws InterruptedException {
         Term previous = null;
+        boolean wasHidden = false;
         try (ClusterObserver observer = observe(ClusterObserver.Scope.ALL_NODES)) {
             observer.followNewCluster();
             while (!isDone.getAsBoolean()) {
@@ -69,6 +74,10 @@ public final class Finder {
                 if (!Objects.equals(term, previous)) {
                     listener.onChange(term);
                 }
+                if (state.isLeaderHidden() && !wasHidden) {
+                    listener.onHiddenLeader();
+                }
+                wasHidden = state.isLeaderHidden() || (wasHidden && !state.isConclusive());
                 previous = term;
                 Thread.sleep(WATCH_INTERVAL_MS);
             }
@@ -121,6 +130,8 @@ public final class Finder {
         default void onControllerAddresses(String addresses) {}
 
         default void onChange(Term term) {}
+
+        default void onHiddenLeader() {}
     }
 
     /** An active controller, and the epoch in which it was elected. */

@@ -2,6 +2,7 @@ package scripts.lib.steps.killnode;
 
 import static java.util.stream.Collectors.joining;
 import static scripts.lib.core.util.ExitCodes.FAILED;
+import static scripts.lib.core.util.ExitCodes.INCOMPLETE;
 import static scripts.lib.core.util.ExitCodes.NO_CONTROLLER;
 import static scripts.lib.core.util.ExitCodes.USAGE;
 
@@ -67,6 +68,8 @@ public record Selector(Clients clients, List<Target> known) {
 
         if (state.status() == QuorumStatus.DENIED) {
             throw new Exit(FAILED, Effect.QUORUM_DENIED + " Specify the node by its ID.");
+        } else if (state.status() == QuorumStatus.NOT_SHOWN) {
+            throw new Exit(INCOMPLETE, ClusterState.HIDDEN_LEADER);
         } else if (state.status() == QuorumStatus.UNSUPPORTED) {
             try (ConnectedAdmin client = ConnectedAdmin.open(clients)) {
                 return client.admin().describeCluster().controller().get().id();

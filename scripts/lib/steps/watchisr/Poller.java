@@ -31,9 +31,6 @@ import scripts.lib.core.observer.ClusterObserver;
 final class Poller implements AutoCloseable {
     private static final int CONTROLLER_TIMEOUT_MS = 1_500;
 
-    /** If there is a controller, this is enough time to ask it through other nodes. */
-    private static final int DETOUR_MS = 6_000;
-
     private final Clients clients;
     final ClusterObserver observer;
     final TopicReader topicReader;
@@ -83,9 +80,7 @@ final class Poller implements AutoCloseable {
 
     /** Returns true once every port has been tried, and it is known whether there is an active controller. */
     boolean isComplete() {
-        boolean isQuorumKnown = state.isConclusive()
-                || state.sample().isPresent()
-                || (state.status() == QuorumStatus.NOT_SHOWN && state.unansweredMs() > DETOUR_MS);
+        boolean isQuorumKnown = state.isConclusive() || state.sample().isPresent() || state.isLeaderHidden();
         return topics.latest != null && state.hasTriedAllPorts() && isQuorumKnown;
     }
 

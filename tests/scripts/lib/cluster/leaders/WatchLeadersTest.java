@@ -2,6 +2,8 @@ package scripts.lib.cluster.leaders;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -9,9 +11,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scripts.FindController;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Session;
+import scripts.lib.core.kafka.ClusterState;
 import support.PlantedBrokers;
 import support.Ports;
 import support.TestCluster;
@@ -20,6 +26,7 @@ import support.TestCluster;
 class WatchLeadersTest {
     private final List<String> seen = new CopyOnWriteArrayList<>();
     private final ExecutorService background = Executors.newSingleThreadExecutor();
+    private final StringWriter messages = new StringWriter();
     private PlantedBrokers brokers;
 
     @BeforeEach
@@ -39,7 +46,7 @@ class WatchLeadersTest {
     private void watch() throws Exception {
         Session session = Connection.of(
                 "watch-leaders",
-                TestCluster.quiet(),
+                new PrintWriter(messages),
                 event -> {
                     if (event.get("type").equals("controller")) {
                         seen.add(event.get("controller") + "@" + event.get("epoch"));
@@ -78,5 +85,22 @@ class WatchLeadersTest {
 
         brokers.lastFetchMs.clear();
         awaitChanges("-1@-1", "2@7");
+    }
+
+    @Test
+    @Tag("slow")
+    void aControllerThatNoBrokerNamesIsNotAVacancy() throws Exception {
+        brokers.isMetadataAdvancing = true;
+        watch();
+        awaitChanges("2@7");
+
+        brokers.ignoredQuorumRequests.set(Integer.MAX_VALUE);
+        TestCluster.run(FindController::run, "-b", brokers.address(), "--timeout=5s")
+                .exits(Cli.INCOMPLETE);
+        TestCluster.await("the explanation", () -> messages.toString().contains(ClusterState.HIDDEN_LEADER));
+
+        brokers.leaderEpoch = 8;
+        brokers.ignoredQuorumRequests.set(0);
+        awaitChanges("2@7", "2@8");
     }
 }

@@ -255,4 +255,16 @@ class RestartAgreementTest {
             TestCluster.run(FindController::run, "-b", both).exits(exitCode);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"5, 14", "1, 0"})
+    void unreadableDefaultsMatterOnlyIfATopicInheritsItsMinIsr(byte configSource, int exitCode) throws Exception {
+        start(PlantedBrokers.Kind.KAFKA_4);
+        brokers.brokersWithDeniedSettings = Set.of("3");
+        brokers.configSource = configSource;
+
+        String result = run(Health::run, "--restart 1").exits(exitCode).out();
+
+        assertTrue(result.contains("the default min ISR") == (exitCode != Cli.OK), result);
+    }
 }

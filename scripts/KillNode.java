@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 3082889b
+// The formatter notices an edit by this checksum: e2bc3954
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -2562,13 +2562,7 @@ public class KillNode implements Callable<Integer> {
             doubtful.addAll(brokers.brokersWhose(
                     Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
             doubtful.addAll(idsOf(node -> node.isBroker() && node.isGoneIn(state) && isFetching(node, state)));
-
-            // A new leader hasn't heard from any broker yet, so only an old time is a reason for doubt.
-            state.activeQuorum()
-                    .ifPresent(quorum -> doubtful.addAll(brokers.brokersWhose(any -> true).stream()
-                            .filter(id -> quorum.replica(id).lastCaughtUpMs() >= 0
-                                    && !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
-                            .toList()));
+            doubtful.addAll(brokers.behindOnMetadata());
             return doubtful;
         }
 
@@ -2607,6 +2601,11 @@ public class KillNode implements Callable<Integer> {
                         "defaults-unknown",
                         "A broker may have a higher min ISR or other listeners, because its settings couldn't"
                                 + " be read."));
+            }
+            if (!topics.outsideSharedIsrs().containsAll(brokers.behindOnMetadata())
+                    && !topics.partitions().isEmpty()) {
+                gaps.add(Effect.note(
+                        "outdated", "The ISRs may be outdated, because a broker is behind on the metadata."));
             }
             return gaps;
         }
@@ -2661,6 +2660,7 @@ public class KillNode implements Callable<Integer> {
     /** Reads the brokers' settings. The voters' addresses are tried only if the active controller is about to fail. */
     static final class BrokerEvidence {
         private final List<Node> brokers;
+        private final Optional<QuorumSample> active;
         private final QuorumSample quorum;
         private final PortKnocks knocks = new PortKnocks();
         private final Map<Integer, CompletableFuture<SettingsResponse>> responses = new TreeMap<>();
@@ -2668,8 +2668,8 @@ public class KillNode implements Callable<Integer> {
         /** The requests start at once, so that they run while the admin client connects. */
         BrokerEvidence(Clients clients, ClusterState state, List<Node> brokers, List<Integer> failing) {
             this.brokers = brokers;
-            quorum = state.activeQuorum()
-                    .filter(active -> failing.contains(active.leader()))
+            active = state.activeQuorum();
+            quorum = active.filter(sample -> failing.contains(sample.leader()))
                     .orElse(new QuorumSample(-1, 0, 0, List.of(), List.of(), List.of()));
             knocks.start(quorum.endpoints());
             for (Node broker : brokers) {
@@ -2710,6 +2710,15 @@ public class KillNode implements Callable<Integer> {
                 peers.addresses().forEach(address -> ports.put(address, knocks.stateOf(address)));
             }
             return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
+        }
+
+        /** A new leader hasn't heard from any broker yet, so only an old time counts. */
+        List<Integer> behindOnMetadata() {
+            return responses.keySet().stream()
+                    .filter(id -> active.filter(sample -> sample.replica(id).lastCaughtUpMs() >= 0
+                                    && !sample.isRecent(sample.replica(id).lastCaughtUpMs()))
+                            .isPresent())
+                    .toList();
         }
 
         /** Call this after {@link #peers}, which waits for the responses. */

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c12d9e54
+// The formatter notices an edit by this checksum: 7788229a
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3488,6 +3488,10 @@ public class PerfTest implements Callable<Integer> {
         /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
         private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
+        /** Connect, Streams and Spring remove such a prefix, but the client doesn't. No command uses a serializer. */
+        private static final String FRAMEWORK_PREFIX =
+                "^(.+\\.)?(producer|consumer)\\.(properties\\.)?(?!.*serializer$)";
+
         /** Only the value tells this property of AWS Glue's serializer from a slip such as compression=zstd. */
         private static final String PLUG_IN_SETTINGS = "(?i)compression=(zlib|none)\\s*";
 
@@ -3566,6 +3570,8 @@ public class PerfTest implements Callable<Integer> {
             known.addAll(AdminClientConfig.configNames());
             String written = ClientFile.letters(name);
             return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
+                    .or(() -> Optional.of(name.replaceFirst(FRAMEWORK_PREFIX, ""))
+                            .filter(rest -> !rest.equals(name) && known.contains(rest)))
                     .or(() -> known.stream()
                             .filter(other -> !known.contains(name) && isNearMiss(written, ClientFile.letters(other)))
                             .min(Comparator.comparing(other -> typos(written, ClientFile.letters(other)))));

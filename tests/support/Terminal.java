@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.*;
 
 /** A real terminal for a test: a window of a separate tmux server, in which bash runs the given commands. */
 public class Terminal implements AutoCloseable {
-    private static int count;
-    private final String socket = "kraft-lab-" + ProcessHandle.current().pid() + "-" + ++count;
+    private final String socket = "kraft-lab-" + UUID.randomUUID();
     private final Path raw = TestCluster.HOME.resolve(socket + ".raw");
     public int width;
 

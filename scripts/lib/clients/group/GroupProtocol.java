@@ -35,7 +35,7 @@ public enum GroupProtocol {
         Cli.require(
                 names.isEmpty(),
                 "A group with the protocol '" + this + "' can't use " + String.join(", ", names)
-                        + ". Remove that from the client properties, or choose another --protocol.");
+                        + ". Remove that from the client properties, or choose another protocol.");
     }
 
     /** Removes the properties that the clients of this protocol reject. */

@@ -54,6 +54,7 @@ public final class GroupSettings {
     public void follow(Properties file, Predicate<String> isChosen) {
         if (!isChosen.test("--protocol")) {
             protocol = protocolIn(file).orElse(protocol);
+            protocol.requireHonored(file);
         }
         if (!isChosen.test("--isolation")) {
             isolation = find(file, "isolation.level", Isolation.values()).orElse(isolation);

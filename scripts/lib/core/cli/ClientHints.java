@@ -34,6 +34,9 @@ public final class ClientHints {
     /** These names are close to Kafka's, but belong to librdkafka or to applications that share the file. */
     private static final String OTHER_PROGRAMS_NAMES = "partitioner|ssl\\.enabled|bootstrap\\.servers\\..+";
 
+    /** Connect, Streams and Spring remove such a prefix, but the client doesn't. No command uses a serializer. */
+    private static final String FRAMEWORK_PREFIX = "^(.+\\.)?(producer|consumer)\\.(properties\\.)?(?!.*serializer$)";
+
     /** Only the value tells this property of AWS Glue's serializer from a slip such as compression=zstd. */
     private static final String PLUG_IN_SETTINGS = "(?i)compression=(zlib|none)\\s*";
 
@@ -107,6 +110,8 @@ public final class ClientHints {
         known.addAll(AdminClientConfig.configNames());
         String written = ClientFile.letters(name);
         return Optional.ofNullable(LIBRDKAFKA_NAMES.get(name))
+                .or(() -> Optional.of(name.replaceFirst(FRAMEWORK_PREFIX, ""))
+                        .filter(rest -> !rest.equals(name) && known.contains(rest)))
                 .or(() -> known.stream()
                         .filter(other -> !known.contains(name) && isNearMiss(written, ClientFile.letters(other)))
                         .min(Comparator.comparing(other -> typos(written, ClientFile.letters(other)))));

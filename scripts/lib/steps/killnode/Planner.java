@@ -136,13 +136,7 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
         doubtful.addAll(brokers.brokersWhose(
                 Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
         doubtful.addAll(idsOf(node -> node.isBroker() && node.isGoneIn(state) && isFetching(node, state)));
-
-        // A new leader hasn't heard from any broker yet, so only an old time is a reason for doubt.
-        state.activeQuorum()
-                .ifPresent(quorum -> doubtful.addAll(brokers.brokersWhose(any -> true).stream()
-                        .filter(id -> quorum.replica(id).lastCaughtUpMs() >= 0
-                                && !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
-                        .toList()));
+        doubtful.addAll(brokers.behindOnMetadata());
         return doubtful;
     }
 
@@ -180,6 +174,10 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
             gaps.add(Effect.note(
                     "defaults-unknown",
                     "A broker may have a higher min ISR or other listeners, because its settings couldn't be read."));
+        }
+        if (!topics.outsideSharedIsrs().containsAll(brokers.behindOnMetadata())
+                && !topics.partitions().isEmpty()) {
+            gaps.add(Effect.note("outdated", "The ISRs may be outdated, because a broker is behind on the metadata."));
         }
         return gaps;
     }

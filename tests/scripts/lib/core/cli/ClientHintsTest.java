@@ -38,6 +38,8 @@ class ClientHintsTest {
         "fetch.wait.max.ms, fetch.max.wait.ms",
         "sasl.mechanisms, sasl.mechanism",
         "sasl.username, sasl.jaas.config",
+        "producer.acks, acks",
+        "spring.kafka.consumer.properties.session.timeout.ms, session.timeout.ms",
         "ssl.ca.location, ssl.truststore.location"
     })
     void aMisspeltNameIsRecognised(String written, String meant) {
@@ -50,6 +52,7 @@ class ClientHintsTest {
             strings = {
                 "linger.ms",
                 "group.id",
+                "producer.value.serializer",
                 "sasl.jaas.config",
                 "config.providers.env.class",
                 "schema.registry.url",

@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.Health;
@@ -24,7 +25,7 @@ import support.TestCluster;
 @Tag("slow")
 class OneForecastTest {
     private static final Set<String> QUORUM_HOLDS = Set.of("holds", "zookeeper");
-    private static final Set<String> DOUBTS = Set.of("assumption", "doubtful", "defaults-unknown", "hidden");
+    private static final Set<String> DOUBTS = Set.of("doubtful", "outdated", "defaults-unknown", "hidden");
 
     @Test
     void bothPredictTheSameInEveryState() throws Exception {
@@ -59,11 +60,12 @@ class OneForecastTest {
         TestCluster.Run health = TestCluster.run(Health::run, ("--restart " + common).split(" "));
         TestCluster.Run kill = killing.get();
 
-        List<String> differences = findDifferences(health, kill);
+        List<String> differences = findDifferences(health, kill, brokers);
         return differences.isEmpty() ? List.of() : List.of(nodes + " " + differences + "\n" + health + "\n" + kill);
     }
 
-    private static List<String> findDifferences(TestCluster.Run health, TestCluster.Run kill) throws Exception {
+    private static List<String> findDifferences(TestCluster.Run health, TestCluster.Run kill, PlantedBrokers brokers)
+            throws Exception {
         boolean hasVerdict = health.out().contains("\"restart\"");
         if (!hasVerdict || !kill.out().contains("\"forecast\"")) {
             // A node that isn't listed has no address for a command, so kill-node names that problem instead.
@@ -103,9 +105,17 @@ class OneForecastTest {
         // A broker that lacks the client's listener, and whose topics are all hidden, looks like a controller.
         boolean claimsNoHarm =
                 kill.code() == Cli.OK && faults == 0 && !kill.err().contains("Of 0 partitions");
-        if (health.code() == Cli.INCOMPLETE && claimsNoHarm && Collections.disjoint(kinds, DOUBTS)) {
+        if (health.code() == Cli.INCOMPLETE
+                && claimsNoHarm
+                && Collections.disjoint(kinds, DOUBTS)
+                && !(kinds.contains("assumption") && needsSurvey(brokers))) {
             differences.add("kill-node has no doubt");
         }
         return differences;
+    }
+
+    /** Only the further requests of health reveal these faults, so an assumption may cover no others. */
+    private static boolean needsSurvey(PlantedBrokers brokers) {
+        return brokers.offsetsError != Errors.NONE || !brokers.twinFetchAgesMs.isEmpty();
     }
 }

@@ -138,8 +138,8 @@ class FaultForecastTest {
     void aLaggingVoterDoesNotKeepTheQuorum() throws Exception {
         brokers.lagging = Set.of(3);
 
-        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE", "doubtful HARM");
-        assertEffects(forecast(3), "holds", "partitions");
+        assertEffects(forecast(1), "lost HARM", "partitions OFFLINE", "doubtful HARM", "outdated");
+        assertEffects(forecast(3), "holds", "partitions", "outdated");
     }
 
     @Test

@@ -55,7 +55,7 @@ final class RelayRun {
         List<String> arguments =
                 new ArrayList<>(List.of("crash-test", "--scenario", "all", "--keep", "--out", run.toString()));
         arguments.addAll(List.of("--startup-timeout", "2m", "--input", "orders", "--compare", "ids"));
-        arguments.addAll(List.of("--rate", String.valueOf(rate)));
+        arguments.addAll(List.of("--rate", String.valueOf(rate), "--allow-rescue"));
         arguments.addAll(relay.optional("outputFile")
                 .map(file -> List.of("--output-command", "cat {state}/" + file, "--id-in-value", "(\\d{10})"))
                 .orElse(List.of("--output", relay.outputTopic())));

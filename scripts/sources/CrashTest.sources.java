@@ -8,6 +8,10 @@
 //SOURCES ../crashtest/app/Observation.java
 //SOURCES ../crashtest/app/StallWatch.java
 //SOURCES ../crashtest/app/WaitReporter.java
+//SOURCES ../crashtest/app/config/ActiveSettings.java
+//SOURCES ../crashtest/app/config/ScriptText.java
+//SOURCES ../crashtest/app/config/Setting.java
+//SOURCES ../crashtest/app/config/SettingsFile.java
 //SOURCES ../crashtest/app/container/AppNetwork.java
 //SOURCES ../crashtest/app/container/Container.java
 //SOURCES ../crashtest/app/container/ContainerLauncher.java
@@ -33,6 +37,7 @@
 //SOURCES ../crashtest/app/live/BackgroundTasks.java
 //SOURCES ../crashtest/app/live/CommitGaps.java
 //SOURCES ../crashtest/app/live/Companion.java
+//SOURCES ../crashtest/app/live/ConfiguredServers.java
 //SOURCES ../crashtest/app/live/ConnectionGuard.java
 //SOURCES ../crashtest/app/live/Coordinators.java
 //SOURCES ../crashtest/app/live/DeclaredDependency.java
@@ -40,6 +45,7 @@
 //SOURCES ../crashtest/app/live/Destinations.java
 //SOURCES ../crashtest/app/live/EvictionDetector.java
 //SOURCES ../crashtest/app/live/FirstRecords.java
+//SOURCES ../crashtest/app/live/Forwarders.java
 //SOURCES ../crashtest/app/live/InstanceTraffic.java
 //SOURCES ../crashtest/app/live/IntermediateTopics.java
 //SOURCES ../crashtest/app/live/KafkaAddresses.java
@@ -52,11 +58,12 @@
 //SOURCES ../crashtest/app/live/MentionedServers.java
 //SOURCES ../crashtest/app/live/OutputTopics.java
 //SOURCES ../crashtest/app/live/OwnNetworks.java
+//SOURCES ../crashtest/app/live/OwnedSockets.java
 //SOURCES ../crashtest/app/live/Placeholders.java
 //SOURCES ../crashtest/app/live/RegistrySetup.java
 //SOURCES ../crashtest/app/live/ServerPolicy.java
 //SOURCES ../crashtest/app/live/ServiceSetup.java
-//SOURCES ../crashtest/app/live/SettingNames.java
+//SOURCES ../crashtest/app/live/ShortConnections.java
 //SOURCES ../crashtest/app/live/SinkCommand.java
 //SOURCES ../crashtest/app/live/SuspensionWatch.java
 //SOURCES ../crashtest/app/live/ThreadDumps.java

@@ -29,10 +29,15 @@ final class RestartCheck implements HistoryCheck {
 
         if (restarts > 0) {
             findings.add(new Finding.Field("restarts", restarts));
-            findings.add(new Finding.Caveat("The application stopped working without exiting, and needed "
-                    + (restarts == 1 ? "a restart." : restarts + " restarts.")));
+            String sentence = "The application stopped working without exiting, and needed "
+                    + (restarts == 1 ? "a restart." : restarts + " restarts.");
+            findings.add(
+                    history.header.unattended()
+                            ? new Finding.Doubt(sentence + " Make it exit or recover by itself. If a liveness probe"
+                                    + " restarts it in production, add --allow-rescue.")
+                            : new Finding.Caveat(sentence));
             findings.add(new Finding.Untested(
-                    "Recovery without a liveness probe that restarts the application. Add --max-stall 30s."));
+                    "Recovery without a liveness probe that restarts the application. Use --max-stall 30s."));
         }
         return findings;
     }

@@ -29,6 +29,7 @@ public interface Entry {
      * @param compareChosen true if the user passed --compare
      * @param keys the number of keys over which the input is spread in turn, if their order is checked
      * @param faultless true if the run only checks whether the options fit the application
+     * @param unattended true if the application must recover without a liveness probe or an operator
      */
     @Op("header")
     record Header(
@@ -41,7 +42,8 @@ public interface Entry {
             boolean repeatedIds,
             boolean shortTimeouts,
             Optional<Integer> keys,
-            boolean faultless)
+            boolean faultless,
+            boolean unattended)
             implements Entry {
         public static final int FORMAT = 1;
         public static final String SINK = "the sink";

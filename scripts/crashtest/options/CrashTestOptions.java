@@ -78,6 +78,7 @@ public final class CrashTestOptions {
             "--compare",
             "--guarantee",
             "--max-stall",
+            "--allow-rescue",
             "--fail-fast",
             "--replace",
             "--keep");
@@ -211,6 +212,12 @@ public final class CrashTestOptions {
     Duration maxStall;
 
     @Option(
+            names = "--allow-rescue",
+            description = "Let the run pass although crash-test had to restart a hung instance, as a liveness probe"
+                    + " would, or move it past a bad record, as an operator would. Otherwise, that is INCOMPLETE.")
+    boolean allowsRescue;
+
+    @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
             description = "With 'fast' (the default), the brokers detect failures sooner, and crash-test ends the group"
@@ -256,6 +263,9 @@ public final class CrashTestOptions {
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
         require(!outputDelay.isZero(), "--output-delay must be greater than 0.");
         require(maxStall == null || !maxStall.isZero(), "--max-stall must be greater than 0.");
+        if (allowsRescue && maxStall != null) {
+            throw Cli.unusedOption("--allow-rescue", "crash-test rescues no instance with --max-stall");
+        }
         validateListenPort();
         brokerProperties.properties().validate();
         kafka = kafka == null ? null : BrokerJars.fullVersion(kafka);
@@ -273,7 +283,7 @@ public final class CrashTestOptions {
                 "--ignore-field has no effect if only IDs are compared. Add --compare records or --compare"
                         + " final-values.");
         require(ignoredFields.stream().noneMatch(String::isBlank), "--ignore-field needs the name of a JSON field.");
-        services = serviceOptions.toSetup(plan, launcher.command);
+        services = serviceOptions.toSetup(plan, launcher);
     }
 
     /**
@@ -293,7 +303,8 @@ public final class CrashTestOptions {
                 plan.records().repeatedId().isPresent(),
                 actualTimeouts == Timeouts.FAST,
                 Optional.ofNullable(input.keys),
-                isFaultless);
+                isFaultless,
+                !allowsRescue);
         var limits = new RunPlan.Limits(
                 common.options.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay, failsFast);
         var run = new RunPlan(header, plan, instances, limits, services.toServers(), common.secrets);

@@ -69,8 +69,14 @@ final class ServiceOptions {
                             + " cluster. Otherwise, the run is refused. You can repeat this option.")
     List<String> allowedAddresses = new ArrayList<>();
 
+    @Option(
+            names = "--allow-unwatched",
+            description = "Run although this system hides the connections of your programs, as Docker Desktop does."
+                    + " They can then write made-up records to any server that their settings don't reveal.")
+    boolean allowsUnwatched;
+
     /** Throws {@link Cli.Exit} if an option is invalid, or if a server that should already run doesn't. */
-    ServiceSetup toSetup(InputPlan plan, AppCommand application) throws IOException, InterruptedException {
+    ServiceSetup toSetup(InputPlan plan, Launcher application) throws IOException, InterruptedException {
         require(setupCommand == null || !setupCommand.isBlank(), "--setup is empty. Specify a shell command.");
 
         List<Launcher> launchers = new ArrayList<>();
@@ -87,11 +93,23 @@ final class ServiceOptions {
                         .toList(),
                 Optional.ofNullable(setupCommand),
                 launchers,
-                chooseRegistry(plan, application, declared));
+                chooseRegistry(plan, application.command, declared));
         if (setupCommand == null && companions.isEmpty()) {
             declared.forEach(dependency -> dependency.reach(Cli.USAGE));
         }
+        requireWatched(
+                application.areConnectionsVisible() && launchers.stream().allMatch(Launcher::areConnectionsVisible));
         return setup;
+    }
+
+    void requireWatched(boolean areConnectionsVisible) {
+        if (!areConnectionsVisible && !allowsUnwatched) {
+            throw new Cli.Exit(
+                    Cli.REFUSED,
+                    "crash-test can't see your programs' connections on this system, so it couldn't keep made-up"
+                            + " records away from other machines. Check that they use only test servers, and add"
+                            + " --allow-unwatched.");
+        }
     }
 
     private RegistrySetup chooseRegistry(InputPlan plan, AppCommand application, List<DeclaredDependency> declared) {

@@ -144,7 +144,6 @@ public final class CrashTestRun extends RecordedRun {
             common.say("%s", warning);
             history.accept(new Entry.Note(warning));
         });
-        setup.warnIfUnguarded().ifPresent(warning -> common.say("%s", warning));
         options.input.remarks.forEach(remark -> history.accept(new Entry.Note(remark)));
     }
 
@@ -263,6 +262,7 @@ public final class CrashTestRun extends RecordedRun {
     public void play(ScenarioRun run) throws Exception {
         super.play(run);
         workload.loop().finishScenario();
+        workload.session().requireOnlyAllowedServers();
     }
 
     @Override

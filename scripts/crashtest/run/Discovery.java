@@ -41,7 +41,6 @@ public record Discovery(CrashTestOptions options, Cli.Common common, Optional<Ou
         Timeouts timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);
         AppSetup setup = options.toSetup(timeouts, true, common);
         Path directory = createDirectory(out);
-        setup.warnIfUnguarded().ifPresent(warning -> common.say("%s", warning));
 
         PrivateCluster cluster = PrivateCluster.in(
                 CrashTestRun.clustersDirectory(),

@@ -182,6 +182,6 @@ final class Container implements Program {
 
     @Override
     public List<TcpSockets.TcpSocket> isolatedSockets() {
-        return isObservable() && !network.isHost() ? TcpSockets.inNetworkOf(pid) : List.of();
+        return isObservable() && !network.isHost() ? TcpSockets.includingClosed(pid) : List.of();
     }
 }

@@ -53,8 +53,7 @@ public final class ContainerLauncher {
      */
     public Program start(Launch launch, UnaryOperator<String> expand, Map<String, String> assignments)
             throws IOException {
-        // The image may run as any user.
-        Files.setPosixFilePermissions(launch.state(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        shareWithContainer(launch.state());
 
         String state = launch.state().toString().replace("\"", "\"\"");
         List<String> options = new ArrayList<>(List.of(
@@ -74,6 +73,12 @@ public final class ContainerLauncher {
         String id = create(command.toCreateCommand(options, expand), environment, launch);
         members.add(id);
         return new Container(engine, id, network, launch.log());
+    }
+
+    /** The image may run as any user. A mount bypasses the parent directory, so that one keeps other users out. */
+    static void shareWithContainer(Path state) throws IOException {
+        Files.setPosixFilePermissions(state.getParent(), PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
 
     private static String create(List<String> words, Map<String, String> environment, Launch launch)

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -21,6 +22,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import scripts.crashtest.app.config.ScriptText;
+import scripts.crashtest.app.config.Setting;
+import scripts.crashtest.app.config.SettingsFile;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
@@ -29,12 +33,13 @@ final class AppConfiguration {
     private static final Pattern FILE_NAME = Pattern.compile("(?:BOOT-INF/classes/|META-INF/)?(?:config/)?"
             + "(?:application|bootstrap|microprofile-config)(?:-(?<profile>[\\w-]+))?\\.(?:properties|ya?ml)");
     private static final List<String> DIRECTORIES =
-            List.of("", "config", "META-INF", "src/main/resources", "src/main/resources/META-INF");
+            List.of("src/main/resources/META-INF", "src/main/resources", "META-INF", "", "config");
     private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle", "build.gradle.kts");
     private static final int MAX_FILE_BYTES = 1_000_000;
 
-    /** Quarkus writes a profile before the name, as in "%dev.name" or "%dev,test.name". */
-    private static final Pattern PROFILE_PREFIX = Pattern.compile("%([^.]+)\\.(.+)");
+    /** A script that mentions such a file most likely reads it. */
+    private static final Pattern USUAL_FILE = Pattern.compile(
+            "(?<=[\"'])(?:[\\w.]+/)*(?:config|settings|app|db|database)\\.(?:properties|ya?ml|json|toml|ini|conf|cfg)\\b");
 
     private static final Pattern PROFILE_CHOICE = Pattern.compile("(?i)quarkus[._]profile=([\\w,-]+)");
     private static final Pattern NAMED_STREAM = Pattern.compile("kafka\\.streams\\.(?!default\\.)[^.]+\\.");
@@ -43,26 +48,43 @@ final class AppConfiguration {
     /** Has a sentence for each file whose settings couldn't be overridden. */
     final List<String> warnings = new ArrayList<>();
 
+    /** Has the settings of all profiles. The files that take precedence come later. */
+    final List<Setting> settings = new ArrayList<>();
+
+    final List<ScriptText> scripts = new ArrayList<>();
+
     private final Set<String> variables = new TreeSet<>();
     private final Set<String> baseSettings = new HashSet<>();
     private final Map<String, String> streamsByProfileSetting = new HashMap<>();
+    private final String line;
     private final Set<String> activeProfiles;
     private final Set<Path> visited = new HashSet<>();
     private boolean usesMicronaut;
+    private boolean usesQuarkus;
 
     /** Searches the working directory, the files and directories that the command names, and the environment. */
     AppConfiguration(Path directory, List<String> command, Map<String, String> environment) {
-        String line = String.join(" ", command);
+        line = String.join(" ", command);
         activeProfiles = findProfiles(line, environment);
         usesMicronaut = Stream.of("io.micronaut", "mn:run", "KAFKA_STATE_DIR=").anyMatch(line::contains);
         variables.addAll(environment.keySet());
 
+        usesQuarkus = line.contains("quarkus");
+
         readDirectory(directory);
+        readFile(directory.resolve(".env"));
         BUILD_FILES.forEach(name -> readFile(directory.resolve(name)));
         for (String word : line.split("[\\s'\",=" + File.pathSeparator + "]+")) {
             if (word.matches("(\\w:)?[\\w./\\\\+@-]+\\*?")) {
                 readNamed(directory, word);
             }
+        }
+
+        for (ScriptText script : List.copyOf(scripts)) {
+            USUAL_FILE.matcher(script.text()).results().forEach(name -> {
+                readFile(directory.resolve(name.group()));
+                readFile(Path.of(script.place()).resolveSibling(name.group()));
+            });
         }
 
         // Micronaut would create a stream that only an inactive environment declares, and fail on its empty topology.
@@ -85,6 +107,11 @@ final class AppConfiguration {
         return variables.stream();
     }
 
+    /** Quarkus uses the profile "prod" unless another one is chosen. Spring and Micronaut don't. */
+    Set<String> frameworkProfiles() {
+        return usesQuarkus ? activeProfiles : Set.of();
+    }
+
     boolean usesMicronaut() {
         return usesMicronaut;
     }
@@ -96,7 +123,8 @@ final class AppConfiguration {
             // quarkus-run.jar only starts the application, which is in the directory "app" beside it.
             readJar(directory.resolve(word));
             list(directory.resolve(word).resolveSibling("app")).forEach(this::readJar);
-        } else if (word.matches(".*\\.(properties|ya?ml|java)")) {
+        } else if (SettingsFile.NAME.matcher(word).matches()
+                || ScriptText.NAME.matcher(word).matches()) {
             readFile(directory.resolve(word));
         } else if (Files.isDirectory(directory.resolve(word))) {
             readDirectory(directory.resolve(word));
@@ -150,24 +178,43 @@ final class AppConfiguration {
         String text = new String(TextFile.decode(in).readNBytes(MAX_FILE_BYTES), UTF_8);
         usesMicronaut |= text.contains("io.micronaut");
 
+        if (ScriptText.NAME.matcher(name).matches()) {
+            scripts.add(new ScriptText(place, text));
+        }
+
         Matcher usualName = FILE_NAME.matcher(name);
-        String fileProfile = usualName.matches() ? usualName.group("profile") : null;
+        Optional<String> fileProfile = Optional.ofNullable(usualName.matches() ? usualName.group("profile") : null);
+        boolean canBeOverridden = name.matches(".*\\.(properties|ya?ml)");
+        List<Setting> found = new ArrayList<>();
         try {
-            for (String setting : SettingNames.in(name, text)) {
-                usesMicronaut |= setting.startsWith("micronaut.");
-                Matcher prefixed = PROFILE_PREFIX.matcher(setting);
-                if (prefixed.matches()) {
-                    Stream.of(prefixed.group(1).split(",")).forEach(profile -> add(prefixed.group(2), profile));
-                } else if (fileProfile != null) {
-                    add(setting, fileProfile);
-                } else {
-                    baseSettings.add(setting);
-                    variables.add(variableFor(setting));
+            for (Setting setting : SettingsFile.read(name, place, text)) {
+                Setting plain = setting.withoutPrefix().orElse(setting);
+                found.add(plain.inProfile(fileProfile.filter(profile -> !line.contains(name))));
+                if (canBeOverridden && !setting.name().contains("#")) {
+                    declare(
+                            plain.name(),
+                            setting.withoutPrefix().flatMap(Setting::profiles).or(() -> fileProfile));
                 }
+                usesQuarkus |= setting.name().matches("(%|quarkus\\.|mp\\.).*");
             }
         } catch (IOException e) {
-            warnings.add("Warning: " + Cli.printable(place) + " " + e.getMessage() + ", so its addresses and its state"
-                    + " directory may not be overridden.");
+            if (canBeOverridden) {
+                warnings.add("Warning: " + Cli.printable(place) + " " + e.getMessage() + ", so its addresses and its"
+                        + " state directory may not be overridden.");
+            }
+        }
+
+        // A file beside a JAR overrides the one in it.
+        settings.addAll(place.endsWith(".jar") ? 0 : settings.size(), found);
+    }
+
+    private void declare(String setting, Optional<String> profiles) {
+        usesMicronaut |= setting.startsWith("micronaut.");
+        if (profiles.isPresent()) {
+            Stream.of(profiles.get().split(",")).forEach(profile -> add(setting, profile));
+        } else {
+            baseSettings.add(setting);
+            variables.add(variableFor(setting));
         }
     }
 

@@ -145,6 +145,11 @@ public final class AppSession {
         requests.ifPresent(channel -> indexes.forEach(channel::withhold));
     }
 
+    /** Throws {@link Cli.Exit} if a server that the user hasn't named may have got records. */
+    public void requireOnlyAllowedServers() {
+        guard.lookThoroughly();
+    }
+
     /** Returns the servers that the application has connected to. */
     public Entry.Connections describeConnections() {
         return guard.toEntry();
@@ -200,15 +205,21 @@ public final class AppSession {
 
         AppInstance first = instances.create();
         tasks.run(guard::watch);
+        setup.collectSecrets();
         services.start(first.state);
         tasks.run(services::watchCompanions);
         services.awaitServers(app);
         services.startProxies(app.state().calls);
+        if (!setup.plan().preloads().isEmpty()) {
+            guard.inspectSettings();
+        }
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
             sink.get().requireUnused(instances.all());
         }
 
+        // The setup command may have written a configuration file.
+        setup.services().setupCommand().ifPresent(command -> setup.collectSecrets());
         first.start();
         diagnosis = Optional.of(new AppDiagnosis(setup, state, traffic, topicRequests, first));
         tasks.run(diagnosis.get()::watch);

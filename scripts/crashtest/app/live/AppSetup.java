@@ -33,12 +33,9 @@ public record AppSetup(
         return Stream.concat(Stream.of(launcher), services.companions().stream());
     }
 
-    /** Returns a warning if this system hides the connections of the application or of a companion. */
-    public Optional<String> warnIfUnguarded() {
-        return launchers().allMatch(Launcher::areConnectionsVisible)
-                ? Optional.empty()
-                : Optional.of("Warning: crash-test can't see your programs' connections on this system. They will write"
-                        + " made-up records to any server that they are configured for, even on another machine.");
+    /** Makes the run mask the secrets in the configuration files of the application and its companions. */
+    void collectSecrets() {
+        launchers().forEach(program -> program.collectSecrets(secrets()));
     }
 
     InputPlan plan() {

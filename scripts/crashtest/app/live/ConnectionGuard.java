@@ -1,12 +1,15 @@
 package scripts.crashtest.app.live;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +21,18 @@ import scripts.crashtest.calls.ServerAddress;
 import scripts.crashtest.history.Entry;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Program;
+import scripts.lib.core.os.TcpSockets;
+import scripts.lib.core.os.TcpSockets.TcpSocket;
 
 /**
- * Watches which servers the application and its companions connect to. If the {@link ServerPolicy} doesn't allow one,
- * the guard kills them all, and its methods throw a refusal from then on. This class is thread-safe.
+ * Watches which servers the application and its companions are configured for, and which they connect to. If the
+ * {@link ServerPolicy} doesn't allow one, the guard kills them all, and its methods throw a refusal from then on. This
+ * class is thread-safe.
  */
 final class ConnectionGuard {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /** Without /proc, each poll reads the sockets of all processes. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(TcpSockets.areVisible() ? 20 : 100);
+
     private static final int POLLS_PER_ORPHAN_SEARCH = 25;
     private static final Set<Integer> WEB_PORTS = Set.of(80, 443, 3128, 8080, 8081, 8443);
 
@@ -37,6 +45,9 @@ final class ConnectionGuard {
         Destinations destinations = new Destinations();
         boolean canGetRecords;
 
+        /** A container's table still lists the downloads that it has finished. */
+        Set<List<InetSocketAddress>> finishedDownloads = Set.of();
+
         Watched(Program program) {
             this.program = program;
         }
@@ -46,6 +57,10 @@ final class ConnectionGuard {
             if (!canGetRecords) {
                 canGetRecords = true;
                 destinations = new Destinations();
+                finishedDownloads = program.isolatedSockets().stream()
+                        .filter(TcpSocket::isClosed)
+                        .map(TcpSocket::ends)
+                        .collect(toSet());
             }
         }
     }
@@ -57,12 +72,22 @@ final class ConnectionGuard {
     private final Map<Object, Watched> watchedByOwner = new HashMap<>();
     private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
 
+    private final AppSetup setup;
+    private final ShortConnections shortConnections = new ShortConnections(TcpSockets.includingClosed());
+
+    /** A forwarder connects to its target only after it has accepted a client, so these get a second look. */
+    private final Set<InetSocketAddress> newLocalServers = new HashSet<>();
+
+    private final Set<InetSocketAddress> checkedShortServers = new HashSet<>();
+    private final Set<InetSocketAddress> usedServers = new HashSet<>();
+
     private boolean hasInputBegun;
     private volatile Optional<String> refusedAddress = Optional.empty();
     private volatile Optional<Cli.Exit> refusal = Optional.empty();
 
     /** Both lists must be thread-safe, and may grow later. */
     ConnectionGuard(AppSetup setup, ServerPolicy policy, List<AppInstance> instances, List<Companion> companions) {
+        this.setup = setup;
         this.policy = policy;
         this.instances = instances;
         this.companions = companions;
@@ -72,19 +97,74 @@ final class ConnectionGuard {
     /** Runs until it is interrupted, or until the run is refused. */
     Void watch() throws InterruptedException {
         for (int poll = 0; ; poll++) {
-            look(poll % POLLS_PER_ORPHAN_SEARCH == 0 ? Program.Search.ORPHANS : Program.Search.KNOWN);
+            if (poll % POLLS_PER_ORPHAN_SEARCH == 0) {
+                lookThoroughly();
+            } else {
+                look(Program.Search.KNOWN);
+            }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
-    /** Ends the time for downloads, and checks every connection that is open now. */
+    /** Checks the servers in the programs' settings, because a connection to one may be too short for any poll. */
+    synchronized void inspectSettings() {
+        for (Launcher launcher : setup.launchers().toList()) {
+            String subject = launcher == setup.launcher() ? "The application" : "A companion";
+            Map<InetSocketAddress, String> sources = new LinkedHashMap<>();
+            ConfiguredServers.in(launcher.settings(setup.services().registry().isUsed()))
+                    .forEach((server, source) -> policy.findUnnamed(server, launcher.sharesHostNetwork())
+                            .ifPresent(address -> sources.putIfAbsent(address, Cli.printable(source))));
+            if (!sources.isEmpty()) {
+                String places = sources.values().stream().distinct().collect(joining(" and "));
+                refuse(subject + " got no records, because its settings (" + places + ") lead to ", sources.keySet());
+            }
+        }
+    }
+
+    /** Ends the time for downloads, and checks the settings and every connection that is open now. */
     synchronized void inspect() {
+        lookThoroughly();
         hasInputBegun = true;
         instances.forEach(instance -> watched(instance, instance.program()).ifPresent(Watched::expectRecords));
         companions.forEach(companion -> watched(companion, companion.program()).ifPresent(Watched::expectRecords));
         for (int read = 0; read < READS_PER_INSPECTION; read++) {
             look(Program.Search.ORPHANS);
         }
+        inspectSettings();
+    }
+
+    /** Also checks the orphaned processes, the local ports that were new, and the connections that have closed. */
+    synchronized void lookThoroughly() {
+        List<InetSocketAddress> localServers = List.copyOf(newLocalServers);
+        newLocalServers.clear();
+        look(Program.Search.ORPHANS);
+        List<InetSocketAddress> forwarded = localServers.stream()
+                .filter(server -> policy.findForwarder(server).isPresent() && !isHarmless(server))
+                .toList();
+        if (!forwarded.isEmpty()) {
+            refuse("The application was killed, because it or a companion connected to ", forwarded);
+        }
+
+        List<InetSocketAddress> suspects = new ArrayList<>(
+                shortConnections.poll(TcpSockets.includingClosed(), this::isDownload, usedServers::contains));
+        suspects.removeIf(this::isProxyOfInstance);
+        suspects.stream().filter(checkedShortServers::add).forEach(policy::findForwarder);
+        suspects.removeIf(server -> !policy.isRemote(server) || policy.accessTo(server, true) == Access.ALLOWED);
+        if (!suspects.isEmpty() && setup.launchers().anyMatch(Launcher::sharesHostNetwork)) {
+            refuse(
+                    "The application was killed, because a connection that was too short to show its program went to ",
+                    suspects);
+        }
+    }
+
+    private boolean isHarmless(InetSocketAddress server) {
+        return isDownload(server) || policy.accessTo(server, true) == Access.ALLOWED;
+    }
+
+    /** A launcher may download again whenever its program is restarted. */
+    private boolean isDownload(InetSocketAddress server) {
+        boolean isStarting = watchedByOwner.values().stream().anyMatch(watched -> !watched.canGetRecords);
+        return !hasInputBegun || (isStarting && !MentionedServers.DATABASE_PORTS.contains(server.getPort()));
     }
 
     /** An application that never reads its input may be using a remote broker instead, or may still be downloading. */
@@ -147,9 +227,18 @@ final class ConnectionGuard {
             found.addAll(watched.destinations.pollNew(() -> watched.program.processes(search)));
         }
         if (search != Program.Search.KNOWN) {
-            found.addAll(watched.destinations.pollNewOutside(watched.program.isolatedSockets()));
+            found.addAll(watched.destinations.pollNewOutside(watched.program.isolatedSockets().stream()
+                    .filter(socket -> !watched.finishedDownloads.contains(socket.ends()))
+                    .toList()));
         }
         found.removeIf(isProxy.or(policy::isOwnBroker));
+
+        usedServers.addAll(found);
+        for (InetSocketAddress server : found) {
+            if (policy.findForwarder(server).isEmpty() && !policy.isRemote(server)) {
+                newLocalServers.add(server);
+            }
+        }
         return found;
     }
 
@@ -171,8 +260,13 @@ final class ConnectionGuard {
         requireNoRefusal();
 
         List<String> addresses = servers.stream()
-                .map(server -> ServerAddress.of(server).toString())
+                .map(server -> ServerAddress.of(server).toString().replaceFirst(":0$", ":PORT"))
                 .toList();
+        String forwarding = servers.stream()
+                .filter(policy::isRemote)
+                .flatMap(server -> policy.findForwarder(server).stream()
+                        .map(process -> ". Port " + server.getPort() + " is forwarded by " + Cli.printable(process)))
+                .collect(joining());
         String problem = servers.stream().anyMatch(policy::isRemote)
                 ? ". Made-up records must not reach another machine that you haven't named. Use a local server instead."
                 : ", which looks like another Kafka cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP.";
@@ -181,8 +275,8 @@ final class ConnectionGuard {
                 .collect(joining(" "));
         Cli.Exit exit = new Cli.Exit(
                 Cli.REFUSED,
-                beginning + String.join(" and ", addresses) + problem + " If the connection is intended, add " + options
-                        + ". A host name works too.");
+                beginning + String.join(" and ", addresses) + forwarding + problem
+                        + " If the connection is intended, add " + options + ". A host name works too.");
 
         refusedAddress = Optional.of(addresses.get(0));
         refusal = Optional.of(exit);

@@ -37,6 +37,10 @@ final class Destinations {
 
     /** Returns the addresses that no earlier call has returned, except for those of the processes themselves. */
     List<InetSocketAddress> pollNew(Supplier<Collection<ProcessHandle>> processes) {
+        if (!TcpSockets.areVisible()) {
+            return selectNew(socketsOf(processes.get(), OwnedSockets.list()));
+        }
+
         OptionalLong connects = TcpSockets.countConnects();
         checkedConnects = OptionalLong.empty();
         Set<String> inodes = new HashSet<>();
@@ -73,6 +77,14 @@ final class Destinations {
                 .toList());
     }
 
+    static List<TcpSockets.TcpSocket> socketsOf(Collection<ProcessHandle> processes, List<OwnedSockets.Owned> all) {
+        Set<Long> pids = processes.stream().map(ProcessHandle::pid).collect(Collectors.toSet());
+        return all.stream()
+                .filter(owned -> pids.contains(owned.pid()))
+                .map(OwnedSockets.Owned::socket)
+                .toList();
+    }
+
     static Stream<InetSocketAddress> listenersOf(Program program) {
         Set<String> inodes = new HashSet<>();
         program.processes(Program.Search.ORPHANS).forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
@@ -81,7 +93,8 @@ final class Destinations {
                 .map(TcpSockets.TcpSocket::local);
     }
 
-    private List<InetSocketAddress> selectNew(List<TcpSockets.TcpSocket> sockets) {
+    /** Returns the destinations of these sockets that no earlier call has returned. */
+    List<InetSocketAddress> selectNew(List<TcpSockets.TcpSocket> sockets) {
         Set<Integer> ownPorts = sockets.stream()
                 .filter(TcpSockets.TcpSocket::isListening)
                 .map(socket -> socket.local().getPort())

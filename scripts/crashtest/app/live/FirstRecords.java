@@ -79,7 +79,7 @@ final class FirstRecords {
 
     synchronized void sendGuarded(Runnable send) throws InterruptedException {
         guard.requireNoRefusal();
-        if (!hasBegun && TcpSockets.areVisible()) {
+        if (!hasBegun) {
             hasBegun = true;
             sendFirst(send);
         } else if (!suspects.isEmpty()) {
@@ -110,7 +110,7 @@ final class FirstRecords {
     }
 
     private Set<InetSocketAddress> watchReactionTo(Runnable send) throws InterruptedException {
-        TcpSockets.includingClosed().forEach(socket -> knownConnections.add(List.of(socket.local(), socket.remote())));
+        TcpSockets.includingClosed().forEach(socket -> knownConnections.add(socket.ends()));
         long sizeBefore = outputSize.getAsLong();
         send.run();
 
@@ -135,7 +135,7 @@ final class FirstRecords {
     private Set<InetSocketAddress> pollClosed() {
         Set<InetSocketAddress> servers = new HashSet<>();
         for (TcpSockets.TcpSocket socket : TcpSockets.includingClosed()) {
-            if (socket.isClosed() && knownConnections.add(List.of(socket.local(), socket.remote()))) {
+            if (socket.isClosed() && knownConnections.add(socket.ends())) {
                 servers.add(socket.remote());
             }
         }

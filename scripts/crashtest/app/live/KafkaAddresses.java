@@ -23,8 +23,12 @@ final class KafkaAddresses {
     /** Looking the brokers up in advance saves time when the application connects to one. */
     private volatile Set<Integer> localBrokerPorts = TcpSockets.portsOfCommands(BROKER_COMMAND);
 
+    static boolean isUsualPort(int port) {
+        return USUAL_PORT.matcher(String.valueOf(port)).matches();
+    }
+
     boolean looksLikeKafka(InetSocketAddress address) {
-        if (USUAL_PORT.matcher(String.valueOf(address.getPort())).matches()) {
+        if (isUsualPort(address.getPort())) {
             return true;
         }
         if (!LocalMachine.isLocal(address)) {

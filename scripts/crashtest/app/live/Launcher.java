@@ -3,15 +3,20 @@ package scripts.crashtest.app.live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import scripts.crashtest.app.Launch;
+import scripts.crashtest.app.config.ActiveSettings;
+import scripts.crashtest.app.config.Setting;
 import scripts.crashtest.app.container.ContainerLauncher;
 import scripts.crashtest.app.container.DockerRun;
 import scripts.lib.cluster.network.ProxyAccess;
+import scripts.lib.core.cli.ProgramSecrets;
+import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
-import scripts.lib.core.os.TcpSockets;
 
 /** Starts a user's command, as processes or as a container. */
 public final class Launcher {
@@ -35,8 +40,35 @@ public final class Launcher {
         return container.map(launcher -> launcher.network.isHost()).orElse(true);
     }
 
-    boolean areConnectionsVisible() {
-        return container.map(ContainerLauncher::areConnectionsVisible).orElseGet(TcpSockets::areVisible);
+    public boolean areConnectionsVisible() {
+        return container.map(ContainerLauncher::areConnectionsVisible).orElseGet(OwnedSockets::areVisible);
+    }
+
+    /** Reads the program's files as they are now, because --setup may have written them. */
+    ActiveSettings settings(boolean hasRegistry) {
+        AppEnvironment environment = new AppEnvironment(command);
+        Map<String, String> inherited = new HashMap<>(System.getenv());
+        if (container.isPresent()) {
+            inherited.keySet().retainAll(command.words());
+        }
+
+        AppConfiguration files = environment.configuration();
+        Optional<String> registry = Optional.of("").filter(url -> hasRegistry);
+        return new ActiveSettings(
+                files.settings,
+                files.scripts,
+                files.frameworkProfiles(),
+                String.join(" ", command.words()),
+                inherited,
+                environment.variables("", registry, Path.of(""), false).keySet());
+    }
+
+    /** Adds the passwords and tokens in the program's configuration files, whichever profile they belong to. */
+    void collectSecrets(Secrets secrets) {
+        ActiveSettings active = settings(false);
+        for (Setting setting : new AppEnvironment(command).configuration().settings) {
+            new ProgramSecrets(secrets).collect(List.of(), Map.of(setting.name(), active.expand(setting.value())));
+        }
     }
 
     Program start(Launch launch) throws IOException {

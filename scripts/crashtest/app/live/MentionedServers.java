@@ -3,6 +3,7 @@ package scripts.crashtest.app.live;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -82,6 +83,14 @@ final class MentionedServers {
             return ports.stream().map(port -> new ServerAddress(hostOf(host, 1), port));
         });
         return Stream.concat(ServerAddress.findIn(command).stream(), hosts).toList();
+    }
+
+    /** Returns the default port of the database that one of these words names, as in " spring data redis host ". */
+    static Optional<String> usualPortOf(String words) {
+        return Stream.of(words.replace(" pghost", " postgres ").split(" "))
+                .filter(word -> PORTS_BY_SCHEME.containsKey(word) && !word.startsWith("http"))
+                .map(word -> String.valueOf(PORTS_BY_SCHEME.get(word)))
+                .findFirst();
     }
 
     private static String hostOf(MatchResult match, int firstGroup) {

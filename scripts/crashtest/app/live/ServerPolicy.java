@@ -5,9 +5,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import scripts.crashtest.calls.ServerAddress;
 
 /**
@@ -35,6 +38,9 @@ final class ServerPolicy {
 
     /** A name may resolve to other addresses later, while a connection to an earlier one is still open. */
     private final Set<InetSocketAddress> onceAllowed = ConcurrentHashMap.newKeySet();
+
+    /** Names the process behind each local port that has been found to lead to another machine. */
+    private final Map<InetSocketAddress, String> forwarders = new ConcurrentHashMap<>();
 
     ServerPolicy(AppSetup setup, String ownBootstrap, Predicate<InetAddress> isOnThisMachine) {
         this.isOnThisMachine = isOnThisMachine;
@@ -80,8 +86,54 @@ final class ServerPolicy {
         return isAmong(ownBrokers, destination);
     }
 
+    /** A local port counts as remote once {@link #findForwarder} has found that it leads to another machine. */
     boolean isRemote(InetSocketAddress destination) {
-        return !isOnThisMachine.test(destination.getAddress());
+        return !isLocal(destination) || forwarders.containsKey(destination);
+    }
+
+    private boolean isLocal(InetSocketAddress destination) {
+        return isOnThisMachine.test(destination.getAddress());
+    }
+
+    /** Returns the process that forwards a local port. This takes tens of milliseconds, unless it is already known. */
+    Optional<String> findForwarder(InetSocketAddress destination) {
+        if (!isRemote(destination) && !isOwnBroker(destination) && !isNamed(destination)) {
+            Forwarders.find(destination, this::isLocal, this::isNamed)
+                    .ifPresent(process -> forwarders.put(destination, process));
+        }
+        return Optional.ofNullable(forwarders.get(destination));
+    }
+
+    private boolean isNamed(InetSocketAddress destination) {
+        return isAmong(allowed, destination) || isAmong(mentioned, destination);
+    }
+
+    /**
+     * Returns the address of a server in a program's settings, unless the program may send records there. A local
+     * broker
+     * is a common default, so only a connection to it is refused.
+     *
+     * @param sharesHostNetwork false if the program has a loopback address of its own
+     */
+    Optional<InetSocketAddress> findUnnamed(ServerAddress configured, boolean sharesHostNetwork) {
+        List<InetSocketAddress> addresses = configured.resolve().stream()
+                .filter(address -> sharesHostNetwork || !address.getAddress().isLoopbackAddress())
+                .toList();
+        if (configured.port() == ConfiguredServers.UNKNOWN_PORT) {
+            return addresses.stream()
+                    .filter(address -> !isLocal(address)
+                            && Stream.concat(allowed.stream(), mentioned.stream())
+                                    .noneMatch(named ->
+                                            named.matches(new InetSocketAddress(address.getAddress(), named.port()))))
+                    .findFirst();
+        }
+
+        if (!KafkaAddresses.isUsualPort(configured.port())) {
+            addresses.forEach(this::findForwarder);
+        }
+        return addresses.stream()
+                .filter(address -> isRemote(address) && accessTo(address, true) != Access.ALLOWED)
+                .findFirst();
     }
 
     /** @param usesOwnCluster true if the application has connected to crash-test's cluster */

@@ -64,7 +64,12 @@ final class BadRecordCheck {
 
         int stops = history.all(UnblockedGroup.class).size();
         if (stops > 0) {
-            findings.add(new Finding.Caveat("The application stopped at " + Quantity.of(stops, "bad record") + "."));
+            String sentence = "The application stopped at " + Quantity.of(stops, "bad record") + ".";
+            findings.add(
+                    history.header.unattended()
+                            ? new Finding.Doubt(sentence + " Make it skip or dead-letter such a record. If an operator"
+                                    + " moves it on in production, add --allow-rescue.")
+                            : new Finding.Caveat(sentence));
             findings.add(new Finding.Note(
                     "Some frameworks stop at a bad record by design. crash-test moved the group past each such"
                             + " record, as an operator would have to. With --max-stall, the run fails instead."));

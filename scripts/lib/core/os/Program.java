@@ -45,7 +45,7 @@ public interface Program {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** Returns the program's sockets if it has a network of its own. */
+    /** Returns the program's sockets, including recently closed ones, if it has a network of its own. */
     default List<TcpSockets.TcpSocket> isolatedSockets() {
         return List.of();
     }

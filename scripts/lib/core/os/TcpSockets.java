@@ -50,6 +50,16 @@ public final class TcpSockets {
     /** One row of the kernel's table of sockets. */
     public record TcpSocket(
             InetSocketAddress local, InetSocketAddress remote, String state, String inode, String account) {
+        /** Describes an open socket on a system without /proc. */
+        public static TcpSocket of(InetSocketAddress local, InetSocketAddress remote, boolean isListening) {
+            return new TcpSocket(local, remote, isListening ? LISTENING_STATE : "", "", "");
+        }
+
+        /** The two ends identify a connection even after it has closed. */
+        public List<InetSocketAddress> ends() {
+            return List.of(local, remote);
+        }
+
         public boolean isListening() {
             return state.equals(LISTENING_STATE);
         }
@@ -117,7 +127,12 @@ public final class TcpSockets {
 
     /** Returns all sockets in this network namespace. The end that closes a connection first stays for a minute. */
     public static List<TcpSocket> includingClosed() {
-        return read(OWN_NETWORK, line -> true, inode -> inode.matches("\\d+"));
+        return includingClosed(ProcessHandle.current().pid());
+    }
+
+    /** Does the same for the network namespace of a process. */
+    public static List<TcpSocket> includingClosed(long pid) {
+        return read(Path.of("/proc", String.valueOf(pid), "net"), line -> true, inode -> inode.matches("\\d+"));
     }
 
     /** Returns the inodes of all Unix sockets. Every JVM has one. */

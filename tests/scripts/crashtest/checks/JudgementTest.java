@@ -465,6 +465,31 @@ class JudgementTest {
     }
 
     @Test
+    void aRunThatNeededARescueIsIncompleteUnlessThatIsAllowed() {
+        Entry hang = new Entry.Instance(1, Entry.Instance.UNRESPONSIVE, Optional.empty(), Instant.EPOCH);
+        for (Entry rescue : List.of(hang, new UnblockedGroup(1, List.of()))) {
+            Event verdict = afterBadRecord(ids("out").unattended(), rescue);
+
+            assertSays(verdict, "verdict", "incomplete");
+            assertSays(verdict, "text", "add --allow-rescue");
+            assertSays(afterBadRecord(ids("out"), rescue), "verdict", "pass");
+        }
+
+        Entry exit = new Entry.Instance(1, "exited", Optional.of(1), Instant.EPOCH);
+        assertSays(afterBadRecord(ids("out").unattended(), exit), "verdict", "pass");
+    }
+
+    private static Event afterBadRecord(PlantedHistory history, Entry reaction) {
+        return history.periods(1, "a")
+                .feed(2)
+                .add(new FedBadRecord(1, Optional.empty()))
+                .add(reaction)
+                .write("out", "c")
+                .drain()
+                .judge();
+    }
+
+    @Test
     void anEventThatWasFedTwiceMayAppearTwice() {
         Entry copy = new FedBadRecord(2, Optional.of(1));
 

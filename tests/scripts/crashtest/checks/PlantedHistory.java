@@ -56,6 +56,7 @@ final class PlantedHistory {
                 false,
                 true,
                 Optional.empty(),
+                false,
                 false);
         entries.add(header);
         records = new InputRecords() {
@@ -144,7 +145,8 @@ final class PlantedHistory {
                         false,
                         true,
                         keys,
-                        false));
+                        false,
+                        old.unattended()));
         return this;
     }
 
@@ -198,5 +200,25 @@ final class PlantedHistory {
     Event judge(Entry.Ending ending) {
         return new Event(ResultJson.write(ResultBuilder.from(Families.judge(end(ending))))
                 .asMap());
+    }
+
+    /** Judges the run as one without --allow-rescue. */
+    PlantedHistory unattended() {
+        Entry.Header old = (Entry.Header) entries.getFirst();
+        entries.set(
+                0,
+                new Entry.Header(
+                        old.format(),
+                        old.compare(),
+                        old.compareChosen(),
+                        old.guarantee(),
+                        old.outputs(),
+                        old.sink(),
+                        old.repeatedIds(),
+                        old.shortTimeouts(),
+                        old.keys(),
+                        old.faultless(),
+                        true));
+        return this;
     }
 }

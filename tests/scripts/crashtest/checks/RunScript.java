@@ -54,7 +54,8 @@ public final class RunScript {
                                 .map(KEY_COUNTS::get)
                                 .filter(Objects::nonNull)
                                 .findFirst(),
-                        options.contains("faultless")));
+                        options.contains("faultless"),
+                        options.contains("unattended")));
         if (options.contains("http")) {
             planted.overHttp();
         }

@@ -181,7 +181,8 @@ final class Design {
                         false,
                         true,
                         keys,
-                        isFaultless),
+                        isFaultless,
+                        false),
                 new InputPlan(input, List.of(topic), Optional.empty(), List.of()),
                 instances,
                 new RunPlan.Limits(

@@ -197,6 +197,7 @@ final class PlantedTrace {
                 false,
                 true,
                 Optional.empty(),
+                false,
                 false));
         all.add(new Entry.PeriodStart("No fault", Instant.EPOCH));
         all.addAll(baseline);

@@ -3,10 +3,13 @@ package scripts.crashtest.app.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LivePrograms;
+import scripts.lib.core.os.Platform;
 import support.PlantedEngine;
 
 /** Checks that crash-test accepts the images and containers that docker-java's model rejects. */
@@ -78,5 +82,17 @@ class ContainerLauncherTest {
     private static ContainerLauncher launcherFor(String image) {
         return new ContainerLauncher(
                 DockerRun.parse(List.of("docker", "run", image)).orElseThrow());
+    }
+
+    @Test
+    void onlyTheContainerAndTheUserCanReachTheStateDirectory() throws IOException {
+        assumeTrue(Platform.hasPosixShell(), "Containers aren't supported on Windows");
+        Path state = Files.createDirectories(directory.resolve("run/state-1"));
+        Files.setPosixFilePermissions(state.getParent(), PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        ContainerLauncher.shareWithContainer(state);
+
+        assertEquals("rwxrwxrwx", PosixFilePermissions.toString(Files.getPosixFilePermissions(state)));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(state.getParent())));
     }
 }

@@ -193,4 +193,52 @@ class ConnectionGuardTest {
 
         assertEquals(RECORDS, sent);
     }
+
+    @Test
+    void aServerInTheSettingsIsRefusedBeforeTheFirstRecord() throws Exception {
+        start("export DB_URL=redis://" + address + "; reach started");
+
+        assertRefusedAfter(0, () -> {});
+    }
+
+    @Test
+    void aServerInTheSettingsMayBeAllowedAndTelemetryNeedsNoPermission() throws Exception {
+        start(
+                "export DB_URL=redis://" + address + "\nexport OTEL_URL=http://" + FAR + ":4318; reach started",
+                "--allow-address",
+                address);
+        feed(() -> {});
+
+        assertEquals(RECORDS, sent);
+    }
+
+    @Test
+    void laterShortConnectionsStopTheRun() throws Exception {
+        start("reach started");
+        feed(() -> {});
+        guard.lookThoroughly();
+        connectBriefly();
+        connectBriefly();
+
+        assertEquals(Cli.REFUSED, assertThrows(Cli.Exit.class, guard::lookThoroughly).code);
+    }
+
+    @Test
+    void aForwardedPortIsRefusedBeforeTheFirstRecord() throws Exception {
+        Path ssh = Files.writeString(directory.resolve("ssh"), """
+            import socket, sys
+            server = socket.create_server(("127.0.0.1", 0))
+            print(server.getsockname()[1], flush=True)
+            sys.stdin.read()
+            """);
+        Process tunnel = new ProcessBuilder("python3", ssh.toString()).start();
+        try {
+            address = "127.0.0.1:" + tunnel.inputReader().readLine();
+            start("exec 3<>/dev/tcp/" + address.replace(':', '/') + "; reach started");
+
+            assertRefusedAfter(0, () -> {});
+        } finally {
+            tunnel.destroyForcibly().waitFor();
+        }
+    }
 }

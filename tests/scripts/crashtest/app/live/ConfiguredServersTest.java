@@ -48,7 +48,7 @@ class ConfiguredServersTest {
         application.properties | spring.data.redis.host=far                                   | far:6379
         application.properties | spring.data.redis.host=far~spring.data.redis.port=6380       | far:6380
         application.properties | mail.host=far                                                | far:0
-        application.properties | billing.base-url=https://far/v2                              | far:443
+        application.properties | billing.base-url=https://far.example/v2                              | far.example:443
         application.properties | host=far~db.url=redis://${host}:${port:7000}                 | far:0 far:7000
         application.properties | audit.bootstrap-servers=far:9092                             | far:9092
         application.properties | support.datasource=mongodb://one:1,two:2/shop                | one:1 two:2
@@ -59,9 +59,9 @@ class ConfiguredServersTest {
         .env                   | export DSN='dbname=shop host=far port=5433'                  | far:5433
         app.py                 | with socket.create_connection(("far", 6379)) as db:          | far:6379
         app.py                 | db = connect(("192.0.2.1", 7000))                            | 192.0.2.1:7000
-        app.py                 | urlopen("http://far:8080/charge")                            | far:8080
+        app.py                 | urlopen("http://far.example:8080/charge")                            | far.example:8080
         app.py                 | url = os.environ.get("DB_URL", "postgres://far/shop")        | far:5432
-        run.sh                 | export API_URL=https://far/v1                                | far:443
+        run.sh                 | export API_URL=https://far.example/v1                                | far.example:443
         """)
     void aServerThatWouldGetRecordsIsFound(String file, String text, String expected) throws IOException {
         write(file, text);
@@ -71,14 +71,14 @@ class ConfiguredServersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        application.properties      | management.otlp.tracing.endpoint=http://far:4318/v1/traces
-        application.properties      | management.elastic.metrics.export.host=http://far:9200
-        application.properties      | sentry.dsn=https://abc@far/1
-        application.properties      | springdoc.info.license.url=https://far/license
-        application.properties      | app.errors.url=https://far/docs/errors
-        application.properties      | app.banner=https://far/
+        application.properties      | management.otlp.tracing.endpoint=http://far.example:4318/v1/traces
+        application.properties      | management.elastic.metrics.export.host=http://far.example:9200
+        application.properties      | sentry.dsn=https://abc@far.example/1
+        application.properties      | springdoc.info.license.url=https://far.example/license
+        application.properties      | app.errors.url=https://far.example/docs/errors
+        application.properties      | app.banner=https://far.example/
         application.properties      | # spring.datasource.url=jdbc:postgresql://far/shop
-        application.properties      | billing.url=http://far~billing.enabled=false
+        application.properties      | billing.url=http://far.example~billing.enabled=false
         application.properties      | spring.kafka.consumer.bootstrap-servers=far:9092
         application.properties      | bootstrap.servers=far:9092
         application.properties      | a=b~#---~spring.config.activate.on-profile=cloud~db.url=redis://far
@@ -89,8 +89,8 @@ class ConfiguredServersTest {
         application.yaml            | job.cron: "12:30"~server.port: 8080~max.servers: 3
         app.py                      | # See redis://far:6379~x = 1  # or ("far", 6379)
         app.py                      | '''Use it with~"redis://far:6379".'''
-        app.py                      | OTLPSpanExporter(endpoint="http://far:4318")
-        app.py                      | print("See https://far:8443/faq")~limits = ("orders", 100)
+        app.py                      | OTLPSpanExporter(endpoint="http://far.example:4318")
+        app.py                      | print("See https://far.example:8443/faq")~limits = ("orders", 100)
         app.py                      | PROD_URL = "postgres://far/shop"
         app.py                      | servers = "far:9092"
         """)
@@ -134,14 +134,14 @@ class ConfiguredServersTest {
         Map<String, String> environment = Map.of(
                 "DATABASE_URL", "postgres://shop:secret@one/shop",
                 "PGHOST", "two",
-                "BILLING_URL", "http://three",
-                "GITHUB_API_URL", "https://four",
-                "OTEL_EXPORTER_OTLP_ENDPOINT", "http://five:4317");
+                "BILLING_URL", "http://three.example",
+                "GITHUB_API_URL", "https://four.example",
+                "OTEL_EXPORTER_OTLP_ENDPOINT", "http://five.example:4317");
         assertEquals("one:5432 two:5432", servers("app.py", environment));
 
         write("app.py", "post(os.environ['BILLING_URL'], os.environ['OTEL_EXPORTER_OTLP_ENDPOINT'])");
-        assertEquals("one:5432 three:80 two:5432", servers("app.py", environment));
-        assertEquals("three:80", servers("DATABASE_URL= PGPORT={db.port} app.py", environment));
+        assertEquals("one:5432 three.example:80 two:5432", servers("app.py", environment));
+        assertEquals("three.example:80", servers("DATABASE_URL= PGPORT={db.port} app.py", environment));
     }
 
     @Test

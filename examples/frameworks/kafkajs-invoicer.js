@@ -5,6 +5,13 @@ const kafka = new Kafka({ brokers: String(process.env.KAFKA_BOOTSTRAP).split(','
 const producer = kafka.producer();
 const consumer = kafka.consumer({ groupId: 'invoicer' });
 
+// After a permanent error, KafkaJS stops the consumer, but the process would live on.
+consumer.on(consumer.events.CRASH, ({ payload }) => {
+  if (!payload.restart) {
+    process.exit(1);
+  }
+});
+
 /**
  * KafkaJS commits after this function returns, so it must wait for its write.
  * @param {import('kafkajs').EachMessagePayload} order

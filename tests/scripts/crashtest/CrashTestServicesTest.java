@@ -127,12 +127,12 @@ class CrashTestServicesTest {
     @Test
     void anApplicationThatStopsAtABadRecordIsMovedPastIt() throws Exception {
         CrashTestOutcome run = run("feed tombstone;feed same event twice", topicAnd("--keys", "3"), "needs-value")
-                .exits(Cli.OK);
+                .exits(Cli.INCOMPLETE);
 
         assertEquals("stopped the application", run.fault("Tombstone").text("note"));
         assertEquals("passed on", run.fault("Same event twice").text("note"));
         assertEquals(0, run.verdict().whole("reordered"));
-        assertTrue(run.lastLine().endsWith("stopped at 1 bad record."), run.text());
+        assertTrue(run.lastLine().matches(".* stopped at 1 bad record\\. .* add --allow-rescue\\."), run.text());
     }
 
     @Test

@@ -2,6 +2,7 @@ package scripts.crashtest.app.config;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -22,8 +24,22 @@ public final class ActiveSettings {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(?:env[.:])?([\\w.-]+)(?::-?([^{}]*))?}");
     private static final int MAX_PLACEHOLDER_DEPTH = 5;
 
-    private static final Pattern PROFILE_KEY = Pattern.compile("springprofiles(active|include)|micronautenvironments"
-            + "|(quarkus|mpconfig|app)?profile|(node|rails|rack|app|flask)?env(ironment)?");
+    /** The first of these that is set chooses the profiles. */
+    private static final List<String> PROFILE_KEYS = List.of(
+            "springbootrunprofiles",
+            "springprofilesactive",
+            "quarkusprofile",
+            "mpconfigprofile",
+            "micronautenvironments",
+            "springprofilesdefault",
+            "profile",
+            "appenv",
+            "nodeenv",
+            "railsenv",
+            "environment",
+            "env");
+
+    private static final List<String> JVM_OPTION_KEYS = List.of("javatooloptions", "jdkjavaoptions", "javaopts");
 
     /** A file without a framework may have a section for each environment, and a script may have a constant. */
     private static final Pattern SECTION_PROFILE = Pattern.compile("(?i)\\W*(prod|production|staging|qa|uat)[._\\W].*");
@@ -34,7 +50,7 @@ public final class ActiveSettings {
     private final Map<String, Setting> inheritedByKey = new LinkedHashMap<>();
     private final Map<String, Setting> givenByKey = new LinkedHashMap<>();
     private final Set<String> usedKeys = new HashSet<>();
-    private final Set<String> profiles = new HashSet<>();
+    private final List<String> profiles = new ArrayList<>();
     private final List<Setting> literals = new ArrayList<>();
 
     /**
@@ -51,17 +67,18 @@ public final class ActiveSettings {
             Collection<String> imposed) {
         environment.forEach((name, value) -> put(inheritedByKey, name, value, "the environment"));
         imposed.forEach(name -> put(givenByKey, name, "", "crash-test"));
-        ARGUMENT.matcher(command)
-                .results()
-                .forEach(argument -> put(
-                        givenByKey,
-                        Objects.requireNonNullElse(argument.group(1), argument.group(2)),
-                        argument.group(3),
-                        "the command"));
+        JVM_OPTION_KEYS.stream()
+                .flatMap(key -> Stream.ofNullable(inheritedByKey.get(key)))
+                .forEach(options -> give(options.value(), options.name()));
+        scripts.forEach(script -> script.commands().ifPresent(commands -> give(commands, script.place())));
+        give(command, "the command");
 
-        declare(declared.stream().filter(setting -> setting.profiles().isEmpty()));
+        declared.stream().filter(setting -> setting.profiles().isEmpty()).forEach(this::declare);
         chooseProfiles(frameworkProfiles);
-        declare(declared.stream());
+        declared.stream()
+                .filter(this::isActive)
+                .sorted(Comparator.comparingInt(this::precedenceOf))
+                .forEach(this::declare);
 
         for (ScriptText script : scripts) {
             script.inputNames().forEach(name -> usedKeys.add(Setting.keyOf(name)));
@@ -74,27 +91,42 @@ public final class ActiveSettings {
         settings.put(Setting.keyOf(name), new Setting(name, value, Optional.empty(), place));
     }
 
-    /** A profile's setting overrides the general one. */
-    private void declare(Stream<Setting> settings) {
-        settings.filter(this::isActive)
-                .forEach(setting -> declaredByKey.merge(
-                        Setting.keyOf(setting.name()),
-                        setting,
-                        (earlier, later) -> earlier.profiles().isPresent()
-                                        && later.profiles().isEmpty()
-                                ? earlier
-                                : later));
+    /** An option's value may be a further option, as in --args=--name=value, or a variable for a container. */
+    private void give(String arguments, String place) {
+        for (MatchResult argument : ARGUMENT.matcher(arguments).results().toList()) {
+            String name = Objects.requireNonNullElse(argument.group(1), argument.group(2));
+            String value = argument.group(3);
+            if (value.matches("(--|-D)?[\\w.-]+=.*") && (value.startsWith("-") || !name.matches("[A-Z_\\d]+"))) {
+                give(value, place);
+            } else {
+                // A script may keep a variable that it has inherited, as in NAME=${NAME:-default}.
+                put(givenByKey, name, value.contains("${" + name) ? expand(value) : value, place);
+            }
+        }
+    }
+
+    private void declare(Setting setting) {
+        if (isActive(setting)) {
+            declaredByKey.put(Setting.keyOf(setting.name()), setting);
+        }
+    }
+
+    /** A profile overrides the general settings and the profiles before it. The variables in .env override them all. */
+    private int precedenceOf(Setting setting) {
+        return setting.place().endsWith(".env")
+                ? Integer.MAX_VALUE
+                : setting.profiles()
+                        .map(name -> Math.max(0, profiles.lastIndexOf(name)))
+                        .orElse(-1);
     }
 
     private void chooseProfiles(Set<String> frameworkProfiles) {
-        Stream.of(declaredByKey, inheritedByKey, givenByKey)
-                .flatMap(settings -> settings.keySet().stream())
-                .filter(PROFILE_KEY.asMatchPredicate())
-                .forEach(this::activate);
+        activate("springprofilesinclude");
+        PROFILE_KEYS.stream()
+                .filter(key -> valueOf(key).isPresent())
+                .findFirst()
+                .ifPresentOrElse(this::activate, () -> profiles.add("default"));
         List.copyOf(profiles).forEach(profile -> activate(Setting.keyOf("spring.profiles.group." + profile)));
-        if (profiles.isEmpty()) {
-            profiles.add("default");
-        }
         profiles.addAll(frameworkProfiles);
     }
 
@@ -141,6 +173,11 @@ public final class ActiveSettings {
                             .orElse(Objects.requireNonNullElse(name.group(2), name.group()))));
         }
         return expanded;
+    }
+
+    /** Replaces each ${name:default} with its default, even if the name has a value. */
+    public static String withDefaults(String value) {
+        return PLACEHOLDER.matcher(value).replaceAll("$2");
     }
 
     /** Returns the settings that the application evidently reads, each with the value that counts. */

@@ -15,13 +15,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /** Lists the settings in a configuration file by their dotted names. */
 public final class SettingsFile {
     /** Matches the names of the files that this class can read. */
-    public static final Pattern NAME = Pattern.compile(".*\\.(properties|ya?ml|json|toml|ini|conf|cfg|env(\\.\\w+)?)");
+    public static final Pattern NAME =
+            Pattern.compile(".*\\.(properties|ya?ml|json|toml|ini|conf|cfg)|(.*[./\\\\])?env\\.\\w+|.*\\.env");
 
     /** Aliases can make a YAML document endless. */
     private static final int MAX_NODES = 100_000;
@@ -29,8 +34,8 @@ public final class SettingsFile {
     private static final int MAX_NAME_LENGTH = 500;
 
     private static final Pattern SECTION = Pattern.compile("\\s*\\[+([\\w. -]+)]+\\s*");
-    private static final Pattern ASSIGNMENT =
-            Pattern.compile("\\s*(?:export +)?([\\w.-]+)\\s*[=:]\\s*(?:\"([^\"]*)\".*|'([^']*)'.*|(.*?)(?:\\s+#.*)?)");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?:export +)?([\\w.-]+)\\s*[=:]\\s*(.*)");
+    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*?)\\1.*");
 
     /** Spring limits a document to the profiles in one of these settings. */
     private static final List<String> ACTIVATION = List.of("spring.config.activate.on-profile", "spring.profiles");
@@ -56,8 +61,8 @@ public final class SettingsFile {
             // Maven replaces @name@ during the build. Until then, the file isn't valid YAML.
             file.readYaml(text.replaceAll("(?<!\\w)@[\\w.-]+@", "value"));
         } else if (fileName.endsWith(".json")) {
-            // JSON is YAML too, except that it may be indented with tabs.
-            file.readYaml(text.replace('\t', ' '));
+            // JSON is YAML too, except for its tabs and its escaped slashes.
+            file.readYaml(text.replace('\t', ' ').replace("\\/", "/"));
         } else if (NAME.matcher(fileName).matches()) {
             file.readAssignments(text);
         }
@@ -79,49 +84,60 @@ public final class SettingsFile {
 
     private void readYaml(String text) throws IOException {
         try {
-            for (Object root : new Yaml(new SafeConstructor(new LoaderOptions())).loadAll(text)) {
-                flatten("", root);
+            // The nodes have each value as it was written, and may have any tag.
+            LoaderOptions options = new LoaderOptions();
+            options.setMergeOnCompose(true);
+            for (Node root : new Yaml(options).composeAll(new StringReader(text))) {
+                // A file with a list at its top has data instead of settings.
+                if (root instanceof MappingNode) {
+                    flatten("", root);
+                }
                 endDocument();
             }
-        } catch (YAMLException | IllegalArgumentException | ClassCastException e) {
+        } catch (YAMLException e) {
             throw new IOException("isn't valid YAML", e);
         }
     }
 
     private void readAssignments(String text) {
         String section = "";
-        for (String line : text.lines().toList()) {
+        for (String line : text.lines().map(String::strip).toList()) {
             Matcher heading = SECTION.matcher(line);
             Matcher assignment = ASSIGNMENT.matcher(line);
             if (heading.matches()) {
                 section = heading.group(1) + ".";
             } else if (assignment.matches()) {
-                String quoted = assignment.group(2) == null ? assignment.group(3) : assignment.group(2);
-                add(section + assignment.group(1), quoted == null ? assignment.group(4) : quoted);
+                Matcher quoted = QUOTED.matcher(assignment.group(2));
+                add(
+                        section + assignment.group(1),
+                        quoted.matches() ? quoted.group(2) : assignment.group(2).replaceFirst("\\s#.*", ""));
+            } else if (line.contains("LoginModule")) {
+                add("jaas", line);
             }
         }
         endDocument();
     }
 
-    private void flatten(String name, Object value) throws IOException {
+    private void flatten(String name, Node node) throws IOException {
         if (++nodes > MAX_NODES || name.length() > MAX_NAME_LENGTH) {
             throw new IOException("is too large");
         }
 
-        switch (value) {
-            case Map<?, ?> children -> {
-                for (var child : children.entrySet()) {
-                    flatten((name.isEmpty() ? "" : name + ".") + child.getKey(), child.getValue());
+        switch (node) {
+            case MappingNode children -> {
+                for (NodeTuple child : children.getValue()) {
+                    String key = child.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "#";
+                    flatten((name.isEmpty() ? "" : name + ".") + key, child.getValueNode());
                 }
             }
-            case List<?> items -> {
+            case SequenceNode list -> {
                 add(name, "");
+                List<Node> items = list.getValue();
                 for (int i = 0; i < items.size(); i++) {
-                    boolean isNested = items.get(i) instanceof Map || items.get(i) instanceof List;
-                    flatten(isNested ? name + "#" + i : name, items.get(i));
+                    flatten(items.get(i) instanceof ScalarNode ? name : name + "#" + i, items.get(i));
                 }
             }
-            case null, default -> add(name, Objects.toString(value, ""));
+            default -> add(name, ((ScalarNode) node).getValue());
         }
     }
 

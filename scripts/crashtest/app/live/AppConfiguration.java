@@ -37,9 +37,12 @@ final class AppConfiguration {
     private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle", "build.gradle.kts");
     private static final int MAX_FILE_BYTES = 1_000_000;
 
-    /** A script that mentions such a file most likely reads it. */
-    private static final Pattern USUAL_FILE = Pattern.compile(
-            "(?<=[\"'])(?:[\\w.]+/)*(?:config|settings|app|db|database)\\.(?:properties|ya?ml|json|toml|ini|conf|cfg)\\b");
+    /** A program without a framework is likely to read such a file in its own directory or in the working directory. */
+    private static final Pattern USUAL_FILE =
+            Pattern.compile("(?:config|settings|database)\\.(?:properties|ya?ml|json|toml|ini|conf|cfg)");
+
+    /** The files on the class path have the lowest precedence. */
+    private static final Pattern CLASS_PATH = Pattern.compile(".*(\\.jar|[/\\\\]classes[/\\\\].*)");
 
     private static final Pattern PROFILE_CHOICE = Pattern.compile("(?i)quarkus[._]profile=([\\w,-]+)");
     private static final Pattern NAMED_STREAM = Pattern.compile("kafka\\.streams\\.(?!default\\.)[^.]+\\.");
@@ -52,6 +55,9 @@ final class AppConfiguration {
     final List<Setting> settings = new ArrayList<>();
 
     final List<ScriptText> scripts = new ArrayList<>();
+
+    /** These files were read only because they are in the working directory. */
+    final Set<String> unnamedPlaces = new HashSet<>();
 
     private final Set<String> variables = new TreeSet<>();
     private final Set<String> baseSettings = new HashSet<>();
@@ -72,20 +78,19 @@ final class AppConfiguration {
         usesQuarkus = line.contains("quarkus");
 
         readDirectory(directory);
+        readUsualFiles(directory);
         readFile(directory.resolve(".env"));
         BUILD_FILES.forEach(name -> readFile(directory.resolve(name)));
-        for (String word : line.split("[\\s'\",=" + File.pathSeparator + "]+")) {
-            if (word.matches("(\\w:)?[\\w./\\\\+@-]+\\*?")) {
-                readNamed(directory, word);
-            }
-        }
+        settings.stream()
+                .map(Setting::place)
+                .filter(place -> !line.contains(Path.of(place).getFileName().toString()))
+                .forEach(unnamedPlaces::add);
 
-        for (ScriptText script : List.copyOf(scripts)) {
-            USUAL_FILE.matcher(script.text()).results().forEach(name -> {
-                readFile(directory.resolve(name.group()));
-                readFile(Path.of(script.place()).resolveSibling(name.group()));
-            });
-        }
+        readNamedIn(directory, line);
+        List.copyOf(scripts).forEach(script -> script.commands().ifPresent(text -> readNamedIn(directory, text)));
+        List.copyOf(scripts)
+                .forEach(script -> readUsualFiles(Path.of(script.place()).resolveSibling("")));
+        readText("settings.json", "SPRING_APPLICATION_JSON", environment.getOrDefault("SPRING_APPLICATION_JSON", ""));
 
         // Micronaut would create a stream that only an inactive environment declares, and fail on its empty topology.
         streamsByProfileSetting.forEach((setting, stream) -> {
@@ -114,6 +119,21 @@ final class AppConfiguration {
 
     boolean usesMicronaut() {
         return usesMicronaut;
+    }
+
+    private void readUsualFiles(Path directory) {
+        list(directory).stream()
+                .filter(file ->
+                        USUAL_FILE.matcher(file.getFileName().toString()).matches())
+                .forEach(this::readFile);
+    }
+
+    private void readNamedIn(Path directory, String command) {
+        for (String word : command.split("[\\s'\",=" + File.pathSeparator + "]+")) {
+            if (word.matches("(\\w:)?[\\w./\\\\+@-]+\\*?")) {
+                readNamed(directory, word);
+            }
+        }
     }
 
     private void readNamed(Path directory, String word) {
@@ -175,7 +195,10 @@ final class AppConfiguration {
     }
 
     private void read(String name, String place, InputStream in) throws IOException {
-        String text = new String(TextFile.decode(in).readNBytes(MAX_FILE_BYTES), UTF_8);
+        readText(name, place, new String(TextFile.decode(in).readNBytes(MAX_FILE_BYTES), UTF_8));
+    }
+
+    private void readText(String name, String place, String text) {
         usesMicronaut |= text.contains("io.micronaut");
 
         if (ScriptText.NAME.matcher(name).matches()) {
@@ -204,8 +227,7 @@ final class AppConfiguration {
             }
         }
 
-        // A file beside a JAR overrides the one in it.
-        settings.addAll(place.endsWith(".jar") ? 0 : settings.size(), found);
+        settings.addAll(CLASS_PATH.matcher(place).matches() ? 0 : settings.size(), found);
     }
 
     private void declare(String setting, Optional<String> profiles) {

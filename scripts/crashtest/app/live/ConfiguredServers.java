@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,20 +19,24 @@ final class ConfiguredServers {
     static final int UNKNOWN_PORT = 0;
 
     /** The following patterns match a name whose words are in small letters, each with a space on both sides. */
-    private static final Pattern GETS_NO_RECORDS = Pattern.compile(" ("
-            + String.join(
-                    "|",
-                    "otel|otlp|(open)?telemetry|trac(ing|es?|er)|zipkin|jaeger|metrics?|statsd|prometheus|graphite",
-                    "datadog|dd|sentry|new ?relic|apm|loki|logging|management|micrometer|honeycomb|pyroscope",
-                    "docs?|documentation|springdoc|swagger|open ?api|info|licen[cs]e|contact(?! points)|terms|help",
-                    "support|home ?page|website|wiki|readme|links?|runbook|repository|bugs|issues|example",
-                    "cors|allowed|origins?|redirect|public|advertised|issuer|namespace|proxy|mirror")
-            + ") ");
+    private static final Pattern GETS_NO_RECORDS =
+            Pattern.compile("^ (app )?(management|info|support|contact(?! points)|public) | ("
+                    + "otel|otlp|(open)?telemetry|trac(ing|es?|er)|zipkin|jaeger|metrics?|statsd|prometheus|graphite"
+                    + "|datadog|dd|sentry|new ?relic|apm|loki|logging|log handler|logstash|splunk|grafana|micrometer"
+                    + "|honeycomb|pyroscope|sonar|docs?|documentation|springdoc|swagger|open ?api|licen[cs]e|terms"
+                    + "|help|home ?page|website|wiki|readme|links?|runbook|bugs|example|cors|allowed|origins?|redirect"
+                    + "|advertised|issuer|jwks?|namespace|proxy|mirror"
+                    + "|(support|contact|logo|image|icon|privacy|frontend|download|update|dashboard|repository) ur[li]"
+                    + ") ");
+
+    /** These are the usual ports of Loki, OpenTelemetry, StatsD, Datadog, Zipkin and Jaeger. */
+    static final Set<Integer> TELEMETRY_PORTS = Set.of(3100, 4317, 4318, 8125, 8126, 9411, 14250, 14268);
 
     private static final String HOST_WORDS = "\\w*host(s|name|addr)?|host name|servers?|addr(ess|esses)?|nodes|points";
     private static final Pattern HOST_NAME = Pattern.compile(".* (" + HOST_WORDS + ") ");
     private static final Pattern ADDRESS_NAME =
-            Pattern.compile(".* (" + HOST_WORDS + "|ur[li]s?|endpoints?|dsn|api|base|webhook|service|target|sink) ");
+            Pattern.compile(".* (" + HOST_WORDS + "|ur[li]s?|endpoints?|dsn|api|base|webhook|service|target|sink"
+                    + "|post|patch|fetch|urlopen|uri create) ");
 
     private static final Pattern DATABASE_NAME = Pattern.compile(
             " (db|database|pghost(addr)?|postgres(ql)?|mysql|mariadb|redis|valkey|mongo(db)?|cassandra|rabbitmq) ");
@@ -49,12 +54,19 @@ final class ConfiguredServers {
 
     private static final String IP = "(?:\\d{1,3}(?:\\.\\d{1,3}){3}|\\[[\\p{XDigit}:.]+])";
     private static final String HOST = "(?:" + IP + "|[A-Za-z][\\w.-]*)";
-    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:tcp://|grpcs?://)?" + HOST + ":\\d{1,5}");
+    private static final Pattern HOST_AND_PORT = Pattern.compile(HOST + ":\\d{1,5}");
+
+    /** Matches a URL with any scheme and a port, or the address in a data source name of Go's MySQL driver. */
+    private static final Pattern OTHER_URL =
+            Pattern.compile("(?:\\w+://(?:[^/]*@)?|[^/]*@tcp\\()(" + HOST + ":\\d{1,5})\\b.*");
+
     private static final Pattern PLAINLY_A_SERVER = Pattern.compile("^(\\w+://)?" + IP + "|^https?://[^/]+:\\d+");
 
     /** PostgreSQL and ODBC accept a list such as "host=db port=5432 dbname=shop". */
     private static final Pattern HOST_PARAMETER =
-            Pattern.compile("(?i)(?:^|[ ;])(?:host|server)=(" + HOST + ")(?=[ ;])(?:.*\\bport=(\\d{1,5})\\b)?");
+            Pattern.compile("(?i)(?:^|[ ;])(?:host|server)=(" + HOST + ")(?=[ ;]|$)(?:.*\\bport=(\\d{1,5})\\b)?");
+
+    private static final Pattern SEPARATOR = Pattern.compile("[._]");
 
     private final ActiveSettings settings;
     private final Map<ServerAddress, String> sources = new LinkedHashMap<>();
@@ -85,19 +97,28 @@ final class ConfiguredServers {
     }
 
     private void add(Stream<ServerAddress> servers, String source) {
-        servers.forEach(server -> sources.putIfAbsent(server, source));
+        servers.filter(server -> !TELEMETRY_PORTS.contains(server.port()))
+                .forEach(server -> sources.putIfAbsent(server, source));
     }
 
+    /** "billing.enabled" may turn off "billing.api.url". */
     private boolean isDisabled(Setting setting) {
-        String parent = setting.name().replaceFirst("[^._]*$", "");
-        return !parent.isEmpty()
-                && settings.valueOf(Setting.keyOf(parent + "enabled")).equals(Optional.of("false"));
+        return SEPARATOR
+                .matcher(setting.name())
+                .results()
+                .map(separator -> Setting.keyOf(setting.name().substring(0, separator.start()) + "enabled"))
+                .anyMatch(key -> settings.valueOf(key).equals(Optional.of("false")));
     }
 
     private static boolean isDatabase(Setting variable, ServerAddress server) {
         return DATABASE_URL.matcher(variable.value()).matches()
-                || DATABASE_NAME.matcher(wordsOf(variable.name())).find()
+                || namesDatabase(wordsOf(variable.name()), variable.value())
                 || MentionedServers.DATABASE_PORTS.contains(server.port());
+    }
+
+    /** A web address with such a name is likelier to offer a download. */
+    private static boolean namesDatabase(String words, String value) {
+        return DATABASE_NAME.matcher(words).find() && !WEB_URL.matcher(value).matches();
     }
 
     private Stream<ServerAddress> serversOf(Setting setting) {
@@ -107,7 +128,7 @@ final class ConfiguredServers {
         }
 
         String words = wordsOf(setting.name());
-        if (GETS_NO_RECORDS.matcher(words).find()
+        if ((GETS_NO_RECORDS.matcher(words).find() && !namesDatabase(words, value))
                 || OWN_BROKER_NAME.matcher(words).matches()) {
             return Stream.empty();
         }
@@ -116,7 +137,10 @@ final class ConfiguredServers {
         if (parameters.find()) {
             return at(parameters.group(1), Optional.ofNullable(parameters.group(2)));
         }
-        return Stream.of(value.split(",")).map(String::strip).flatMap(item -> serversOf(setting.name(), words, item));
+        return Stream.of(value.split(","))
+                .map(item ->
+                        item.replaceAll("^\\s*(\\[\\s*)?[\"']|[\"']\\s*]?$", "").strip())
+                .flatMap(item -> serversOf(setting.name(), words, item));
     }
 
     private Stream<ServerAddress> serversOf(String name, String words, String item) {
@@ -124,6 +148,10 @@ final class ConfiguredServers {
                 || PLAINLY_A_SERVER.matcher(item).find();
         if (WEB_URL.matcher(item).matches()) {
             return isServer && !DOCUMENT_URL.matcher(item).find() ? inUrl(item) : Stream.empty();
+        }
+        Matcher otherUrl = OTHER_URL.matcher(item);
+        if (otherUrl.matches()) {
+            return ServerAddress.findIn(otherUrl.group(1)).stream();
         }
         if (HOST_AND_PORT.matcher(item).matches()) {
             return ServerAddress.findIn(item).stream()
@@ -143,7 +171,9 @@ final class ConfiguredServers {
         String start = url.replaceFirst(":@(//)?", "://")
                 .replaceFirst("//[^/]*@", "//")
                 .replaceFirst("(//[^/?;]*).*", "$1");
-        return new MentionedServers(start, Map.of()).inUrls().stream();
+        List<ServerAddress> servers = new MentionedServers(start, Map.of()).inUrls();
+        String host = start.replaceFirst(".*//", "");
+        return servers.isEmpty() && host.matches(HOST) ? at(host, Optional.empty()) : servers.stream();
     }
 
     /** A port such as {db.port} belongs to a proxy. */

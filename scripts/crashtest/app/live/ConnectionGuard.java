@@ -109,9 +109,11 @@ final class ConnectionGuard {
     /** Checks the servers in the programs' settings, because a connection to one may be too short for any poll. */
     synchronized void inspectSettings() {
         for (Launcher launcher : setup.launchers().toList()) {
-            String subject = launcher == setup.launcher() ? "The application" : "A companion";
+            boolean isApplication = launcher == setup.launcher();
+            String subject = isApplication ? "The application" : "A companion";
             Map<InetSocketAddress, String> sources = new LinkedHashMap<>();
-            ConfiguredServers.in(launcher.settings(setup.services().registry().isUsed()))
+            ConfiguredServers.in(launcher.settings(
+                            isApplication, setup.services().registry().isUsed()))
                     .forEach((server, source) -> policy.findUnnamed(server, launcher.sharesHostNetwork())
                             .ifPresent(address -> sources.putIfAbsent(address, Cli.printable(source))));
             if (!sources.isEmpty()) {

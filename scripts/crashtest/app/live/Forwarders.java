@@ -30,8 +30,8 @@ final class Forwarders {
     private static final Pattern CONTAINER_ENGINE =
             Pattern.compile("(?i)^\\S*(docker|vpnkit|gvproxy|rootlesskit|orbstack)|/\\.(co)?lima/");
 
-    /** A real server may check for updates or send telemetry to these ports. */
-    private static final Set<Integer> HOUSEKEEPING_PORTS = Set.of(53, 80, 443, 3100, 4317, 4318, 8126, 9411, 14268);
+    /** A real server may check for updates at these ports. */
+    private static final Set<Integer> UPDATE_PORTS = Set.of(53, 80, 443);
 
     private final List<OwnedSockets.Owned> sockets = OwnedSockets.list();
     private final Predicate<InetSocketAddress> isLocal;
@@ -98,9 +98,9 @@ final class Forwarders {
             return true;
         }
         return destinationsOf(process)
-                .anyMatch(server -> !HOUSEKEEPING_PORTS.contains(server.getPort())
-                        && !isLocal.test(server)
-                        && !isNamed.test(server));
+                .filter(server -> !UPDATE_PORTS.contains(server.getPort()))
+                .filter(server -> !ConfiguredServers.TELEMETRY_PORTS.contains(server.getPort()))
+                .anyMatch(server -> !isLocal.test(server) && !isNamed.test(server));
     }
 
     private boolean leadsAway(InetSocketAddress target) {

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import scripts.crashtest.app.Launch;
 import scripts.crashtest.app.config.ActiveSettings;
 import scripts.crashtest.app.config.Setting;
@@ -44,8 +46,12 @@ public final class Launcher {
         return container.map(ContainerLauncher::areConnectionsVisible).orElseGet(OwnedSockets::areVisible);
     }
 
-    /** Reads the program's files as they are now, because --setup may have written them. */
-    ActiveSettings settings(boolean hasRegistry) {
+    /**
+     * Reads the program's files as they are now, because --setup may have written them.
+     *
+     * @param isApplication false for a companion, which the files in the working directory don't configure
+     */
+    ActiveSettings settings(boolean isApplication, boolean hasRegistry) {
         AppEnvironment environment = new AppEnvironment(command);
         Map<String, String> inherited = new HashMap<>(System.getenv());
         if (container.isPresent()) {
@@ -55,7 +61,12 @@ public final class Launcher {
         AppConfiguration files = environment.configuration();
         Optional<String> registry = Optional.of("").filter(url -> hasRegistry);
         return new ActiveSettings(
-                files.settings,
+                files.settings.stream()
+                        .filter(setting -> !files.unnamedPlaces.contains(setting.place())
+                                || (isApplication
+                                        && (container.isEmpty()
+                                                || !setting.place().endsWith(".env"))))
+                        .toList(),
                 files.scripts,
                 files.frameworkProfiles(),
                 String.join(" ", command.words()),
@@ -65,10 +76,14 @@ public final class Launcher {
 
     /** Adds the passwords and tokens in the program's configuration files, whichever profile they belong to. */
     void collectSecrets(Secrets secrets) {
-        ActiveSettings active = settings(false);
+        ActiveSettings active = settings(true, false);
+        Map<String, Set<String>> valuesByName = new HashMap<>();
         for (Setting setting : new AppEnvironment(command).configuration().settings) {
-            new ProgramSecrets(secrets).collect(List.of(), Map.of(setting.name(), active.expand(setting.value())));
+            valuesByName
+                    .computeIfAbsent(setting.name(), _ -> new HashSet<>())
+                    .addAll(List.of(active.expand(setting.value()), ActiveSettings.withDefaults(setting.value())));
         }
+        new ProgramSecrets(secrets).collectSettings(valuesByName);
     }
 
     Program start(Launch launch) throws IOException {

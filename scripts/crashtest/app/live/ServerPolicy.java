@@ -33,6 +33,9 @@ final class ServerPolicy {
     /** A command may mention a broker that the application must not consume from, so these don't cover Kafka. */
     private final List<ServerAddress> mentioned = new ArrayList<>();
 
+    /** "-h localhost" mentions many ports. Only an address that was written with its port may be a forwarded one. */
+    private final List<ServerAddress> mentionedWithPort = new ArrayList<>();
+
     /** The brokers of another cluster that the output command names or reads. */
     private final Set<ServerAddress> sinkBrokers = ConcurrentHashMap.newKeySet();
 
@@ -59,6 +62,7 @@ final class ServerPolicy {
             MentionedServers servers = new MentionedServers(command, System.getenv());
             allowed.addAll(servers.inUrls());
             mentioned.addAll(servers.asAddresses());
+            mentionedWithPort.addAll(ServerAddress.findIn(command));
         }
 
         for (ServerAddress named :
@@ -105,7 +109,8 @@ final class ServerPolicy {
     }
 
     private boolean isNamed(InetSocketAddress destination) {
-        return isAmong(allowed, destination) || isAmong(mentioned, destination);
+        return isAmong(allowed, destination)
+                || isAmong(isLocal(destination) ? mentionedWithPort : mentioned, destination);
     }
 
     /**
@@ -148,7 +153,7 @@ final class ServerPolicy {
             return isSink && !isRemote(destination) ? Access.ALLOWED : Access.FORBIDDEN;
         }
 
-        if (!isRemote(destination) || isAmong(mentioned, destination)) {
+        if (!isRemote(destination) || isNamed(destination)) {
             return Access.ALLOWED;
         }
         return MentionedServers.DATABASE_PORTS.contains(destination.getPort())

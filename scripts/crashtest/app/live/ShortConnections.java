@@ -16,11 +16,12 @@ import scripts.lib.core.os.TcpSockets.TcpSocket;
  * thread must make all calls.
  */
 final class ShortConnections {
-    /** A desktop has many connections to this port, and their handshakes last long enough for a poll. */
-    private static final int HTTPS_PORT = 443;
+    /** A desktop has many connections for SSH, DNS and HTTPS, whose handshakes last long enough for a poll. */
+    private static final Set<Integer> IGNORED_PORTS = Set.of(22, 53, 443);
 
-    /** Other programs are likelier to contact a server once if it isn't a database. */
-    private static final int CONNECTIONS_TO_OTHER_SERVERS = 2;
+    private static final int HTTP_PORT = 80;
+    private static final int CONNECTIONS_TO_HTTP_PORT = 4;
+    private static final int CONNECTIONS_TO_OTHER_PORTS = 2;
 
     private final Set<InetSocketAddress> usedByOthers = new HashSet<>();
 
@@ -31,10 +32,13 @@ final class ShortConnections {
 
     /** @param table all sockets before the application starts */
     ShortConnections(List<TcpSocket> table) {
-        outgoing(table).stream()
-                .map(TcpSocket::remote)
-                .filter(server -> !server.getAddress().isLoopbackAddress())
-                .forEach(usedByOthers::add);
+        for (TcpSocket socket : outgoing(table)) {
+            harmless.add(socket.ends());
+            // A closed connection may be left from the previous run of the same application.
+            if (!socket.isClosed() && !socket.remote().getAddress().isLoopbackAddress()) {
+                usedByOthers.add(socket.remote());
+            }
+        }
     }
 
     /**
@@ -66,10 +70,17 @@ final class ShortConnections {
         previouslyOpen = open;
 
         return closedCounts.keySet().stream()
-                .filter(server -> !usedByOthers.contains(server) && server.getPort() != HTTPS_PORT)
-                .filter(server -> MentionedServers.DATABASE_PORTS.contains(server.getPort())
-                        || closedCounts.get(server) >= CONNECTIONS_TO_OTHER_SERVERS)
+                .filter(server -> !usedByOthers.contains(server) && !IGNORED_PORTS.contains(server.getPort()))
+                .filter(server -> closedCounts.get(server) >= neededConnections(server.getPort()))
                 .toList();
+    }
+
+    /** Other programs are likelier to contact a server now and then if it isn't a database. */
+    private static int neededConnections(int port) {
+        if (MentionedServers.DATABASE_PORTS.contains(port)) {
+            return 1;
+        }
+        return port == HTTP_PORT ? CONNECTIONS_TO_HTTP_PORT : CONNECTIONS_TO_OTHER_PORTS;
     }
 
     /** A cloud's agents poll its link-local metadata service. */

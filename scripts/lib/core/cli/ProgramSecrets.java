@@ -71,6 +71,11 @@ public final class ProgramSecrets {
         secrets.addPlacesIn(String.join(" ", arguments));
     }
 
+    /** Searches the settings of a configuration file, which may have another value in each profile. */
+    public void collectSettings(Map<String, Set<String>> valuesByName) {
+        valuesByName.forEach((name, values) -> values.forEach(value -> addEnvironment(Map.of(name, value))));
+    }
+
     private void addArguments(List<String> arguments) {
         for (int i = 0; i < arguments.size(); i++) {
             String previous = i == 0 ? "" : arguments.get(i - 1);

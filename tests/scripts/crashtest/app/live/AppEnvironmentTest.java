@@ -129,12 +129,7 @@ class AppEnvironmentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "password: hunter2: [",
-                "password: !!binary hunter2?",
-                "endless: &a {password: hunter2, again: *a}"
-            })
+    @ValueSource(strings = {"password: hunter2: [", "password: *hunter2", "endless: &a {password: hunter2, again: *a}"})
     void anUnreadableFileIsReportedWithoutItsText(String text) throws Exception {
         Files.writeString(directory.resolve("application.yaml"), text);
 

@@ -52,16 +52,26 @@ class ConfiguredServersTest {
         application.properties | host=far~db.url=redis://${host}:${port:7000}                 | far:0 far:7000
         application.properties | audit.bootstrap-servers=far:9092                             | far:9092
         application.properties | support.datasource=mongodb://one:1,two:2/shop                | one:1 two:2
-        application.yaml       | cassandra:~  contact-points: [one:9042, two:9042]            | one:9042 two:9042
-        application.yaml       | sinks:~  - host: far~    port: 81                            | far:81
-        config.json            | {"db": {"host": "far", "port": 5433}}                        | far:5433
-        config.toml            | [db]~host = "far" # The main one~port = 5433                 | far:5433
-        .env                   | export DSN='dbname=shop host=far port=5433'                  | far:5433
-        app.py                 | with socket.create_connection(("far", 6379)) as db:          | far:6379
-        app.py                 | db = connect(("192.0.2.1", 7000))                            | 192.0.2.1:7000
-        app.py                 | urlopen("http://far.example:8080/charge")                            | far.example:8080
-        app.py                 | url = os.environ.get("DB_URL", "postgres://far/shop")        | far:5432
-        run.sh                 | export API_URL=https://far.example/v1                                | far.example:443
+        application.yaml | cassandra:~  contact-points: [one:9042, two:9042]            | one:9042 two:9042
+        application.yaml | sinks:~  - host: far~    port: 81                            | far:81
+        config.json | {"db": {"host": "far", "port": 5433}}                        | far:5433
+        config.toml | [db]~host = "far" # The main one~port = 5433                 | far:5433
+        .env | export DSN='dbname=shop host=far port=5433'                  | far:5433
+        app.py | with socket.create_connection(("far", 6379)) as db:          | far:6379
+        app.py | db = connect(("192.0.2.1", 7000))                            | 192.0.2.1:7000
+        app.py | urlopen("http://far.example:8080/charge")                            | far.example:8080
+        app.py | url = os.environ.get("DB_URL", "postgres://far/shop")        | far:5432
+        app.py | requests.post("https://far.example/charge") | far.example:443
+        app.py | run(os.environ["KAFKA_BOOTSTRAP"], "postgres://far/shop") | far:5432
+        .env | MYSQL_DSN=shop:secret@tcp(far:3306)/shop | far:3306
+        .env | DSN='dbname=shop host=far'~METRICS_DB_HOST=one | far:0 one:0
+        config.toml | hosts = ["one:9042", "two:9042"] | one:9042 two:9042
+        config.yaml | a: !ENV X~one: jdbc:clickhouse://one/x~two: nats://two:4222 | one:0 two:4222
+        config.yaml | base: &base {host: one}~db: {<<: *base, host: two} | one:0 two:0
+        application.properties | order-management.url=http://far.example | far.example:80
+        run.sh | java -Dspring.datasource.url=redis://far -jar app.jar | far:6379
+        run.sh | export DB=${DB:-redis://far} | far:6379
+        run.sh | export API_URL=https://far.example/v1                                | far.example:443
         """)
     void aServerThatWouldGetRecordsIsFound(String file, String text, String expected) throws IOException {
         write(file, text);
@@ -71,28 +81,34 @@ class ConfiguredServersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        application.properties      | management.otlp.tracing.endpoint=http://far.example:4318/v1/traces
-        application.properties      | management.elastic.metrics.export.host=http://far.example:9200
-        application.properties      | sentry.dsn=https://abc@far.example/1
-        application.properties      | springdoc.info.license.url=https://far.example/license
-        application.properties      | app.errors.url=https://far.example/docs/errors
-        application.properties      | app.banner=https://far.example/
-        application.properties      | # spring.datasource.url=jdbc:postgresql://far/shop
-        application.properties      | billing.url=http://far.example~billing.enabled=false
-        application.properties      | spring.kafka.consumer.bootstrap-servers=far:9092
-        application.properties      | bootstrap.servers=far:9092
-        application.properties      | a=b~#---~spring.config.activate.on-profile=cloud~db.url=redis://far
-        application.properties      | %dev.quarkus.datasource.jdbc.url=jdbc:postgresql://far/shop
+        application.properties | management.otlp.tracing.endpoint=http://far.example:4318/v1/traces
+        application.properties | management.elastic.metrics.export.host=http://far.example:9200
+        application.properties | sentry.dsn=https://abc@far.example/1
+        application.properties | springdoc.info.license.url=https://far.example/license
+        application.properties | app.errors.url=https://far.example/docs/errors
+        application.properties | app.banner=https://far.example/
+        application.properties | # spring.datasource.url=jdbc:postgresql://far/shop
+        application.properties | billing.url=http://far.example~billing.enabled=false
+        application.properties | spring.kafka.consumer.bootstrap-servers=far:9092
+        application.properties | bootstrap.servers=far:9092
+        application.properties | a=b~#---~spring.config.activate.on-profile=cloud~db.url=redis://far
+        application.properties | %dev.quarkus.datasource.jdbc.url=jdbc:postgresql://far/shop
         application-prod.properties | spring.datasource.url=jdbc:postgresql://far/shop
-        application.yaml            | a: b~---~spring.config.activate.on-profile: prod~db.url: redis://far
-        application.yaml            | production:~  host: far
-        application.yaml            | job.cron: "12:30"~server.port: 8080~max.servers: 3
-        app.py                      | # See redis://far:6379~x = 1  # or ("far", 6379)
-        app.py                      | '''Use it with~"redis://far:6379".'''
-        app.py                      | OTLPSpanExporter(endpoint="http://far.example:4318")
-        app.py                      | print("See https://far.example:8443/faq")~limits = ("orders", 100)
-        app.py                      | PROD_URL = "postgres://far/shop"
-        app.py                      | servers = "far:9092"
+        application.yaml | a: b~---~spring.config.activate.on-profile: prod~db.url: redis://far
+        application.yaml | production:~  host: far
+        application.yaml | job.cron: "12:30"~server.port: 8080~max.servers: 3
+        app.py | # See redis://far:6379~x = 1  # or ("far", 6379)
+        app.py | '''Use it with~"redis://far:6379".'''
+        app.py | OTLPSpanExporter(endpoint="http://far.example:4318")
+        app.py | print("See https://far.example:8443/faq")~limits = ("orders", 100)
+        app.py | PROD_URL = "postgres://far/shop"
+        app.py | Consumer({**servers, "group.id": "a"}, servers, "linger.ms")
+        app.py | sentry_sdk.init(~  debug=True,~  dsn="https://far.example/1",~)
+        app.py | url = os.environ.get(~  "KAFKA_BOOTSTRAP",~  "redis://far",~)
+        application.properties | collector.endpoint=http://far.example:4317~app.logo-url=https://far.example/a
+        application.properties | billing.api.url=http://far.example~billing.enabled=false
+        config.json | [{"url": "https://far.example"}]
+        app.py | servers = "far:9092"
         """)
     void anAddressThatGetsNoRecordsIsIgnored(String file, String text) throws IOException {
         write(file, text);
@@ -108,7 +124,9 @@ class ConfiguredServersTest {
 
         assertEquals("base:6379", servers("app", Map.of()));
         assertEquals("eu:6379", servers("app", Map.of("SPRING_PROFILES_ACTIVE", "live")));
-        assertEquals("localhost:6379", servers("app --spring.profiles.active=local", Map.of()));
+        assertEquals("localhost:6379", servers("app --spring.profiles.active=eu,local", Map.of("APP_ENV", "eu")));
+        assertEquals("eu:6379", servers("mvn -Dspring-boot.run.profiles=local,eu", Map.of()));
+        assertEquals("eu:6379", servers("app", Map.of("JAVA_TOOL_OPTIONS", "-Dspring.profiles.active=eu")));
     }
 
     @Test
@@ -126,6 +144,8 @@ class ConfiguredServersTest {
 
         assertEquals("", servers("DB_HOST={db.host} app.py", Map.of()));
         assertEquals("", servers("app --spring.datasource.url=jdbc:postgresql://{db}/shop", Map.of()));
+        assertEquals("", servers("gradle bootRun --args=--spring.datasource.url=redis://{db}", Map.of()));
+        assertEquals("", servers("docker run --env=DB_HOST={db.host} shop", Map.of()));
         assertEquals("near:6379", servers("app", Map.of("SPRING_DATASOURCE_URL", "redis://near")));
     }
 
@@ -146,7 +166,7 @@ class ConfiguredServersTest {
 
     @Test
     void aScriptsOwnFileAndTheArgumentsAreRead() throws IOException {
-        write("shop/app.py", "settings = load('config.yaml')");
+        write("shop/app.py", "main()");
         write("shop/config.yaml", "db:~  url: redis://one");
 
         assertEquals(

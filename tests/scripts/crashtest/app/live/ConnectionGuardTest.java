@@ -234,7 +234,10 @@ class ConnectionGuardTest {
         Process tunnel = new ProcessBuilder("python3", ssh.toString()).start();
         try {
             address = "127.0.0.1:" + tunnel.inputReader().readLine();
-            start("exec 3<>/dev/tcp/" + address.replace(':', '/') + "; reach started");
+            start(
+                    "exec 3<>/dev/tcp/" + address.replace(':', '/') + "; reach started",
+                    "--setup",
+                    "true -h 127.0.0.1 -p " + address.split(":")[1]);
 
             assertRefusedAfter(0, () -> {});
         } finally {

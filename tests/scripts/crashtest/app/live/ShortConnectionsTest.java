@@ -29,10 +29,13 @@ class ShortConnectionsTest {
     }
 
     @Test
-    void aServerThatWasInUseBeforeTheApplicationStartedIsAnotherPrograms() {
-        connections = new ShortConnections(List.of(socket(1, DATABASE, false)));
+    void onlyAConnectionThatWasOpenBeforeTheApplicationStartedIsAnotherPrograms() {
+        connections = new ShortConnections(List.of(socket(1, DATABASE, true)));
+        assertEquals(List.of(), poll(socket(2, DATABASE, false)));
 
-        assertEquals(List.of(), poll(socket(1, DATABASE, false), socket(2, DATABASE, false)));
+        connections = new ShortConnections(List.of(socket(1, DATABASE, false)));
+        assertEquals(List.of(), poll(socket(1, DATABASE, false)));
+        assertEquals(List.of(DATABASE), poll(socket(1, DATABASE, false), socket(2, DATABASE, false)));
     }
 
     @Test

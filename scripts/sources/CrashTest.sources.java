@@ -9,6 +9,7 @@
 //SOURCES ../crashtest/app/StallWatch.java
 //SOURCES ../crashtest/app/WaitReporter.java
 //SOURCES ../crashtest/app/config/ActiveSettings.java
+//SOURCES ../crashtest/app/config/ProgramFiles.java
 //SOURCES ../crashtest/app/config/ScriptText.java
 //SOURCES ../crashtest/app/config/Setting.java
 //SOURCES ../crashtest/app/config/SettingsFile.java

@@ -1,14 +1,8 @@
 package scripts.crashtest.app.live;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,30 +14,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
+import scripts.crashtest.app.config.ProgramFiles;
 import scripts.crashtest.app.config.ScriptText;
 import scripts.crashtest.app.config.Setting;
 import scripts.crashtest.app.config.SettingsFile;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.TextFile;
 
 /** Finds the settings that an application declares, and the environment variable that overrides each of them. */
 final class AppConfiguration {
-    private static final Pattern FILE_NAME = Pattern.compile("(?:BOOT-INF/classes/|META-INF/)?(?:config/)?"
-            + "(?:application|bootstrap|microprofile-config)(?:-(?<profile>[\\w-]+))?\\.(?:properties|ya?ml)");
-    private static final List<String> DIRECTORIES =
-            List.of("src/main/resources/META-INF", "src/main/resources", "META-INF", "", "config");
-    private static final List<String> BUILD_FILES = List.of("pom.xml", "build.gradle", "build.gradle.kts");
-    private static final int MAX_FILE_BYTES = 1_000_000;
-
-    /** A program without a framework is likely to read such a file in its own directory or in the working directory. */
-    private static final Pattern USUAL_FILE =
-            Pattern.compile("(?:config|settings|database)\\.(?:properties|ya?ml|json|toml|ini|conf|cfg)");
-
-    /** The files on the class path have the lowest precedence. */
-    private static final Pattern CLASS_PATH = Pattern.compile(".*(\\.jar|[/\\\\]classes[/\\\\].*)");
-
+    private static final String SPRING_JSON = "SPRING_APPLICATION_JSON";
     private static final Pattern PROFILE_CHOICE = Pattern.compile("(?i)quarkus[._]profile=([\\w,-]+)");
     private static final Pattern NAMED_STREAM = Pattern.compile("kafka\\.streams\\.(?!default\\.)[^.]+\\.");
     private static final Pattern DEV_MODE = Pattern.compile("quarkus[: ]?(?i:dev)\\b");
@@ -54,7 +33,7 @@ final class AppConfiguration {
     /** Has the settings of all profiles. The files that take precedence come later. */
     final List<Setting> settings = new ArrayList<>();
 
-    final List<ScriptText> scripts = new ArrayList<>();
+    final List<ScriptText> scripts;
 
     /** These files were read only because they are in the working directory. */
     final Set<String> unnamedPlaces = new HashSet<>();
@@ -64,7 +43,6 @@ final class AppConfiguration {
     private final Map<String, String> streamsByProfileSetting = new HashMap<>();
     private final String line;
     private final Set<String> activeProfiles;
-    private final Set<Path> visited = new HashSet<>();
     private boolean usesMicronaut;
     private boolean usesQuarkus;
 
@@ -72,25 +50,15 @@ final class AppConfiguration {
     AppConfiguration(Path directory, List<String> command, Map<String, String> environment) {
         line = String.join(" ", command);
         activeProfiles = findProfiles(line, environment);
-        usesMicronaut = Stream.of("io.micronaut", "mn:run", "KAFKA_STATE_DIR=").anyMatch(line::contains);
+        ProgramFiles files = new ProgramFiles(directory, line);
+        scripts = files.scripts();
+        usesMicronaut = files.hasMicronautJar()
+                || Stream.of("io.micronaut", "mn:run", "KAFKA_STATE_DIR=").anyMatch(line::contains);
+        usesQuarkus = line.contains("quarkus");
         variables.addAll(environment.keySet());
 
-        usesQuarkus = line.contains("quarkus");
-
-        readDirectory(directory);
-        readUsualFiles(directory);
-        readFile(directory.resolve(".env"));
-        BUILD_FILES.forEach(name -> readFile(directory.resolve(name)));
-        settings.stream()
-                .map(Setting::place)
-                .filter(place -> !line.contains(Path.of(place).getFileName().toString()))
-                .forEach(unnamedPlaces::add);
-
-        readNamedIn(directory, line);
-        List.copyOf(scripts).forEach(script -> script.commands().ifPresent(text -> readNamedIn(directory, text)));
-        List.copyOf(scripts)
-                .forEach(script -> readUsualFiles(Path.of(script.place()).resolveSibling("")));
-        readText("settings.json", "SPRING_APPLICATION_JSON", environment.getOrDefault("SPRING_APPLICATION_JSON", ""));
+        files.texts().forEach(this::read);
+        read(new ProgramFiles.Text("settings.json", SPRING_JSON, environment.getOrDefault(SPRING_JSON, ""), true));
 
         // Micronaut would create a stream that only an inactive environment declares, and fail on its empty topology.
         streamsByProfileSetting.forEach((setting, stream) -> {
@@ -121,113 +89,29 @@ final class AppConfiguration {
         return usesMicronaut;
     }
 
-    private void readUsualFiles(Path directory) {
-        list(directory).stream()
-                .filter(file ->
-                        USUAL_FILE.matcher(file.getFileName().toString()).matches())
-                .forEach(this::readFile);
-    }
-
-    private void readNamedIn(Path directory, String command) {
-        for (String word : command.split("[\\s'\",=" + File.pathSeparator + "]+")) {
-            if (word.matches("(\\w:)?[\\w./\\\\+@-]+\\*?")) {
-                readNamed(directory, word);
-            }
-        }
-    }
-
-    private void readNamed(Path directory, String word) {
-        if (word.endsWith("*")) {
-            list(directory.resolve(word.substring(0, word.length() - 1))).forEach(this::readJar);
-        } else if (word.endsWith(".jar")) {
-            // quarkus-run.jar only starts the application, which is in the directory "app" beside it.
-            readJar(directory.resolve(word));
-            list(directory.resolve(word).resolveSibling("app")).forEach(this::readJar);
-        } else if (SettingsFile.NAME.matcher(word).matches()
-                || ScriptText.NAME.matcher(word).matches()) {
-            readFile(directory.resolve(word));
-        } else if (Files.isDirectory(directory.resolve(word))) {
-            readDirectory(directory.resolve(word));
-        } else if (word.matches("(.*/)?bin/[^/]+")) {
-            // Gradle's start script has the application's JAR files in the directory "lib" beside its own.
-            usesMicronaut |= list(directory.resolve(word).resolveSibling("../lib")).stream()
-                    .anyMatch(jar -> jar.getFileName().toString().startsWith("micronaut-"));
-        }
-    }
-
-    private void readDirectory(Path directory) {
-        DIRECTORIES.stream()
-                .flatMap(name -> list(directory.resolve(name)).stream())
-                .filter(file -> FILE_NAME.matcher(file.getFileName().toString()).matches())
-                .forEach(this::readFile);
-    }
-
-    private static List<Path> list(Path directory) {
-        try (Stream<Path> files = Files.list(directory.toAbsolutePath())) {
-            return files.filter(Files::isRegularFile).toList();
-        } catch (IOException absent) {
-            return List.of();
-        }
-    }
-
-    private void readFile(Path file) {
-        if (!Files.isRegularFile(file) || !visited.add(file.toAbsolutePath().normalize())) {
-            return;
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            read(file.getFileName().toString(), file.toString(), in);
-        } catch (IOException e) {
-            // The application can't read the file either.
-        }
-    }
-
-    private void readJar(Path file) {
-        try (ZipFile jar = new ZipFile(file.toFile())) {
-            for (ZipEntry entry : Collections.list(jar.entries())) {
-                usesMicronaut |= entry.getName().matches("(io|META-INF)/micronaut/.*");
-                if (FILE_NAME.matcher(entry.getName()).matches()) {
-                    read(entry.getName(), entry.getName() + " in " + file, jar.getInputStream(entry));
-                }
-            }
-        } catch (IOException e) {
-            // The file isn't a JAR, or the command refers to it from another directory.
-        }
-    }
-
-    private void read(String name, String place, InputStream in) throws IOException {
-        readText(name, place, new String(TextFile.decode(in).readNBytes(MAX_FILE_BYTES), UTF_8));
-    }
-
-    private void readText(String name, String place, String text) {
-        usesMicronaut |= text.contains("io.micronaut");
-
-        if (ScriptText.NAME.matcher(name).matches()) {
-            scripts.add(new ScriptText(place, text));
+    private void read(ProgramFiles.Text file) {
+        usesMicronaut |= file.content().contains("io.micronaut");
+        if (!file.isNamed()) {
+            unnamedPlaces.add(file.place());
         }
 
-        Matcher usualName = FILE_NAME.matcher(name);
-        Optional<String> fileProfile = Optional.ofNullable(usualName.matches() ? usualName.group("profile") : null);
-        boolean canBeOverridden = name.matches(".*\\.(properties|ya?ml)");
-        List<Setting> found = new ArrayList<>();
+        boolean canBeOverridden = file.name().matches(".*\\.(properties|ya?ml)");
         try {
-            for (Setting setting : SettingsFile.read(name, place, text)) {
-                Setting plain = setting.withoutPrefix().orElse(setting);
-                found.add(plain.inProfile(fileProfile.filter(profile -> !line.contains(name))));
+            for (Setting setting : SettingsFile.read(file.name(), file.place(), file.content())) {
+                Optional<Setting> prefixed = setting.withoutPrefix();
+                Setting plain = prefixed.orElse(setting);
+                settings.add(plain.inProfile(file.profile().filter(_ -> !line.contains(file.name()))));
                 if (canBeOverridden && !setting.name().contains("#")) {
-                    declare(
-                            plain.name(),
-                            setting.withoutPrefix().flatMap(Setting::profiles).or(() -> fileProfile));
+                    declare(plain.name(), prefixed.flatMap(Setting::profiles).or(file::profile));
                 }
                 usesQuarkus |= setting.name().matches("(%|quarkus\\.|mp\\.).*");
             }
         } catch (IOException e) {
             if (canBeOverridden) {
-                warnings.add("Warning: " + Cli.printable(place) + " " + e.getMessage() + ", so its addresses and its"
-                        + " state directory may not be overridden.");
+                warnings.add("Warning: " + Cli.printable(file.place()) + " " + e.getMessage() + ", so its addresses"
+                        + " and its state directory may not be overridden.");
             }
         }
-
-        settings.addAll(CLASS_PATH.matcher(place).matches() ? 0 : settings.size(), found);
     }
 
     private void declare(String setting, Optional<String> profiles) {

@@ -73,7 +73,7 @@ public final class Gradebook {
     public Gradebook(Grades grades, Messages messages) {
         this.grades = grades;
         this.messages = messages;
-        results = new StudentResults(grades, messages);
+        results = StudentResults.asFeedback(grades, messages);
     }
 
     public String csv() {

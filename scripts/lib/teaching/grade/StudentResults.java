@@ -21,12 +21,47 @@ public final class StudentResults {
     /** These remarks show that a run's numbers were changed. */
     private static final Set<String> FIGURE_REMARKS = Set.of("counts", "lost", "read", "sum", "ledger-count", "ack");
 
+    /** These results name another student, or quote submitted text that may do so. */
+    private static final Set<String> TEACHER_RESULTS = Set.of(
+            "copy",
+            "same-files",
+            "copy-of",
+            "copy-of.name",
+            "copy-of.figures",
+            "copy-of.name.figures",
+            "events-of",
+            "disagrees",
+            "no-run",
+            "unreadable",
+            "assigned.scenario");
+
+    private enum Reader {
+        TEACHER,
+        STUDENT
+    }
+
     private final Grades grades;
     private final Messages messages;
+    private final Reader reader;
 
     public StudentResults(Grades grades, Messages messages) {
+        this(grades, messages, Reader.TEACHER);
+    }
+
+    private StudentResults(Grades grades, Messages messages, Reader reader) {
         this.grades = grades;
         this.messages = messages;
+        this.reader = reader;
+    }
+
+    /** Returns results that each student may read, because they name no other student. */
+    static StudentResults asFeedback(Grades grades, Messages messages) {
+        return new StudentResults(grades, messages, Reader.STUDENT);
+    }
+
+    private String text(String key, Object... args) {
+        boolean isWithheld = reader == Reader.STUDENT && TEACHER_RESULTS.contains(key);
+        return isWithheld ? messages.text("feedback." + key) : messages.text("result." + key, args);
     }
 
     /** Returns the summary and the table, wrapped to the width of the terminal. */
@@ -114,11 +149,11 @@ public final class StudentResults {
     private Optional<String> describeCopy(Grades.Entry entry) {
         Optional<Remark> copy = entry.find("copy-of");
         if (copy.isPresent()) {
-            return Optional.of(messages.text(copyKey(entry), copy.get().args()));
+            return Optional.of(text(copyKey(entry), copy.get().args()));
         }
 
         return entry.find("copy").or(() -> entry.find("same-files")).map(remark -> {
-            String same = messages.text("result." + remark.key(), remark.args());
+            String same = text(remark.key(), remark.args());
             return describeMissing(entry)
                     .map(missing -> missing + PART_SEPARATOR + same)
                     .orElse(same);
@@ -127,12 +162,12 @@ public final class StudentResults {
 
     private static String copyKey(Grades.Entry entry) {
         if (hasOnlyEvents(entry)) {
-            return "result.events-of";
+            return "events-of";
         }
 
         boolean hasOtherFigures = entry.remarks().stream().anyMatch(remark -> FIGURE_REMARKS.contains(remark.key()));
         String name = entry.find("renamed").isPresent() ? ".name" : "";
-        return "result.copy-of" + name + (hasOtherFigures ? ".figures" : "");
+        return "copy-of" + name + (hasOtherFigures ? ".figures" : "");
     }
 
     private static boolean hasOnlyEvents(Grades.Entry entry) {
@@ -142,7 +177,7 @@ public final class StudentResults {
     private Optional<String> describeDisagreement(Grades.Entry entry) {
         return entry.describeRemarks(Remark.Kind.DISAGREES, messages).stream()
                 .findFirst()
-                .map(remark -> messages.text("result.disagrees", remark.replaceFirst("\\.$", "")));
+                .map(remark -> text("disagrees", remark.replaceFirst("\\.$", "")));
     }
 
     private Optional<String> describeMissing(Grades.Entry entry) {
@@ -150,7 +185,7 @@ public final class StudentResults {
                 .filter(remark -> remark.kind() == Remark.Kind.MISSING)
                 .map(remark -> hasOnlyEvents(entry) && !remark.key().startsWith(Assignment.KEY_PREFIX)
                         ? messages.text("result.only-events")
-                        : messages.text("result." + remark.key(), remark.args()))
+                        : text(remark.key(), remark.args()))
                 .distinct()
                 .reduce((all, next) -> all + ", " + next);
     }

@@ -51,7 +51,8 @@ class AssignmentTest {
 
         assertTrue(graded.out().contains(remark), graded.out());
         assertTrue(html.contains(remark) && html.contains(result), html);
-        assertTrue(csv.contains(result), csv);
+        boolean quotesTheRun = result.startsWith("the scenario was");
+        assertTrue(csv.contains(quotesTheRun ? "the run didn't use the assigned scenario" : result), csv);
     }
 
     @Test

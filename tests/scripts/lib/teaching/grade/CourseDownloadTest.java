@@ -115,6 +115,46 @@ class CourseDownloadTest {
     }
 
     @Test
+    void theFeedbackNamesNoOtherStudent() throws Exception {
+        Map<String, byte[]> renamed = filesOf(runA, "");
+        renamed.replaceAll((name, content) ->
+                bytes(new String(content, StandardCharsets.UTF_8).replace("A Student", "D Student")));
+        Map<String, byte[]> disagreeing = filesOf(runB, "");
+        disagreeing.remove("SHA256SUMS");
+        disagreeing.compute(
+                "verdict.json",
+                (name, content) ->
+                        bytes(new String(content, StandardCharsets.UTF_8).replace("B Student", "A Student")));
+
+        String upload = "_assignsubmission_file/";
+        Map<String, byte[]> files = new TreeMap<>();
+        files.put("A Student_1" + upload + "run.zip", zip(filesOf(runA, "")));
+        files.put("B Student_2" + upload + "run.zip", zip(disagreeing));
+        files.put("D Student_4" + upload + "run.zip", zip(renamed));
+        files.put("E Student_5" + upload + "run.zip", zip(filesOf(runA, "")));
+        files.put("F Student_6" + upload + "events.jsonl", Files.readAllBytes(runA.resolve("events.jsonl")));
+        files.put("G Student_7" + upload + "with A Student.pdf", bytes("%PDF"));
+        files.put("H Student_8" + upload + "run.zip", zip(filesOf(runC, "")));
+        files.put("I Student_9" + upload + "run.zip", zip(filesOf(runC, "")));
+        Grades grades = grade("download", files);
+
+        for (String language : List.of("en", "ru")) {
+            List<String> rows = new Gradebook(grades, Grades.messages(language))
+                    .csv()
+                    .lines()
+                    .skip(1)
+                    .toList();
+            assertEquals(files.size(), rows.size());
+            rows.forEach(row -> assertEquals(1, row.split("Student", -1).length - 1, row));
+        }
+        assertEquals("Participant 1,\"A Student\",,,\"fine\"", csv(grades).get(1));
+        assertEquals(
+                "Participant 5,\"E Student\",,,\"a copy of another student's run\"",
+                csv(grades).get(4));
+        assertTrue(results(grades).contains("E Student: a copy of A Student's run"), results(grades)::toString);
+    }
+
+    @Test
     void gradesMoodleDownloadWithAndWithoutFolders() throws Exception {
         for (String separator : List.of("/", "_/", "_")) {
             Map<String, byte[]> files =
@@ -127,7 +167,7 @@ class CourseDownloadTest {
                     List.of(
                             "Identifier,Full name,Grade,Last modified (grade),Feedback comments",
                             "Participant 5170,\"A Student (5170)\",,,\"fine\"",
-                            "Participant 5172,\"A Student (5172)\",,,\"no run, only report.pdf\"",
+                            "Participant 5172,\"A Student (5172)\",,,\"no run, only other files\"",
                             "Participant 5171,\"B Student\",,,\"fine\""),
                     csv(grade("download-" + separator.replace('/', 'd'), files)));
         }

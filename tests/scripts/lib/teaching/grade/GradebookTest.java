@@ -74,7 +74,7 @@ class GradebookTest {
 
         assertEquals(
                 "\ufeffIdentifier,Full name,Grade,Last modified (grade),Feedback comments\r\n"
-                        + "Participant 7,\"'=\u042f, \u00e4\",,,\"no run, only a;'=1.pdf\"\r\n",
+                        + "Participant 7,\"'=\u042f, \u00e4\",,,\"no run, only other files\"\r\n",
                 new Gradebook(grades, Grades.messages("en")).csv());
     }
 

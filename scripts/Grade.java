@@ -28,8 +28,10 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.WithoutConnection;
+import scripts.lib.core.os.EarlierResult;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.teaching.grade.Assignment;
+import scripts.lib.teaching.grade.CanvasImport;
 import scripts.lib.teaching.grade.EarlierReport;
 import scripts.lib.teaching.grade.GradeFiles;
 import scripts.lib.teaching.grade.GradePage;
@@ -99,7 +101,8 @@ public class Grade implements Callable<Integer> {
             names = "--csv",
             paramLabel = "FILE",
             description = "Write the CSV for the gradebook to this file (default: the name of the HTML report, with the"
-                    + " extension .csv). The command doesn't overwrite a CSV file that you have edited.")
+                    + " extension .csv). The command doesn't overwrite a CSV file that you have edited. For Canvas, it"
+                    + " copies your marks from that file to a second one, which you can import.")
     Path csvFile;
 
     @Option(
@@ -137,7 +140,10 @@ public class Grade implements Callable<Integer> {
         Messages messages = Grades.messages(grades.language());
         Gradebook marks = new Gradebook(grades, messages);
         String csv = marks.csv();
-        Optional<Path> gradebook = chooseGradebook(csv);
+        Optional<Path> csvPath = Optional.ofNullable(csvFile).or(() -> GradeFiles.defaultCsv(reportFile));
+        Optional<CanvasImport> canvas =
+                marks.isForCanvas() && csvPath.isPresent() ? CanvasImport.of(grades, csvPath.get()) : Optional.empty();
+        Optional<Path> gradebook = csvPath.filter(file -> canvas.isEmpty() && mayWriteGradebook(file, csv));
 
         String html = GradeFiles.header(csv) + new GradePage(grades, messages).html();
         Optional<Path> keptReport = GradeFiles.containsOtherReport(reportFile, html)
@@ -169,9 +175,20 @@ public class Grade implements Callable<Integer> {
             gradebook.ifPresent(file -> common.say("%s", messages.text("grade.gradebook", file)));
         }
         if (gradebook.isPresent()) {
-            marks.importWarning().ifPresent(warning -> common.say("%s", warning));
+            marks.importAdvice().ifPresent(advice -> common.say("%s", advice));
+        }
+        if (canvas.isPresent()) {
+            writeForCanvas(canvas.get(), grades, messages);
         }
         return grades.exitCode();
+    }
+
+    private void writeForCanvas(CanvasImport canvas, Grades grades, Messages messages) throws IOException {
+        if (!canvas.isWritten()) {
+            EarlierResult.keep(canvas.file()).ifPresent(earlier -> common.say("%s", earlier.describe()));
+            write(canvas.file(), canvas.csv(), canvas.file().toString(), "--csv");
+        }
+        common.say("%s", messages.text("grade.canvas", canvas.file(), canvas.students(), grades.countStudents()));
     }
 
     private Optional<String> askToReplace(String question) throws IOException {
@@ -189,19 +206,18 @@ public class Grade implements Callable<Integer> {
     }
 
     /** An existing file at the default path only causes a warning, so that a class can be graded again. */
-    private Optional<Path> chooseGradebook(String csv) {
-        Optional<Path> file = Optional.ofNullable(csvFile).or(() -> GradeFiles.defaultCsv(reportFile));
-        if (file.isEmpty() || GradeFiles.canWriteCsv(file.get(), csv, reportFile)) {
-            return file;
+    private boolean mayWriteGradebook(Path file, String csv) {
+        if (GradeFiles.canWriteCsv(file, csv, reportFile)) {
+            return true;
         }
 
-        String problem = file.get() + " wasn't replaced, because it was edited or doesn't belong to " + reportFile
+        String problem = file + " wasn't replaced, because it was edited or doesn't belong to " + reportFile
                 + ". Choose another file with --csv.";
         if (csvFile != null) {
             throw new Cli.Exit(Cli.USAGE, problem);
         }
         common.say("%s", problem);
-        return Optional.empty();
+        return false;
     }
 
     private static void write(Path file, String text, String name, String option) {

@@ -41,6 +41,7 @@
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java
 //SOURCES ../lib/teaching/grade/Assignment.java
+//SOURCES ../lib/teaching/grade/CanvasImport.java
 //SOURCES ../lib/teaching/grade/ComparedRun.java
 //SOURCES ../lib/teaching/grade/CourseSystem.java
 //SOURCES ../lib/teaching/grade/DiskFile.java

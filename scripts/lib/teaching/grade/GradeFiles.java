@@ -21,6 +21,11 @@ public final class GradeFiles {
     /** Identifies a file as a grade report, which may be overwritten. */
     private static final String PAGE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
 
+    /** The file for Canvas starts with a byte order mark and these columns. The teacher may rename the last column. */
+    static final String CANVAS_HEADER = "\ufeffStudent,ID,SIS User ID,SIS Login ID,Section,";
+
+    static final String CANVAS_SUFFIX = "-canvas.csv";
+
     static final String PAGE_EXTENSION = "(?i)\\.html?$";
     private static final int MAX_CSV_BYTES = 50 << 20;
 
@@ -73,6 +78,9 @@ public final class GradeFiles {
     /** Returns true for the output of an earlier call, which must not be taken for a submission. */
     static boolean isOutput(Path file) {
         String name = String.valueOf(file.getFileName());
+        if (name.contains(CANVAS_SUFFIX) && OwnFiles.begins(file, CANVAS_HEADER)) {
+            return true;
+        }
         if (name.endsWith(".csv")) {
             // A URI preserves a name that the system's locale can't represent.
             Path page = Path.of(URI.create(file.toUri().toString().replaceFirst("\\.csv$", ".html")));

@@ -12,7 +12,7 @@ public final class Gradebook {
     /** Without a byte order mark, Excel doesn't read the file as UTF-8. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
-    private static final String LINE_END = "\r\n";
+    static final String LINE_END = "\r\n";
 
     /**
      * Matches the position before a formula. In many locales, Excel splits lines at semicolons even between quotes, so
@@ -42,24 +42,13 @@ public final class Gradebook {
             new Column("Last modified (grade)", Value.EMPTY),
             new Column("Feedback comments", Value.FEEDBACK));
 
-    /**
-     * Canvas expects the student's details first, and then the assignments. It can import text only into the Notes
-     * column, which belongs to the whole course, so the feedback is left out.
-     */
-    private static final List<Column> CANVAS_COLUMNS = List.of(
-            new Column("Student", Value.NAME),
-            new Column("ID", Value.ID),
-            new Column("SIS User ID", Value.EMPTY),
-            new Column("SIS Login ID", Value.EMPTY),
-            new Column("Section", Value.EMPTY),
-            new Column("kraft-lab", Value.EMPTY));
-
     private static final List<Column> ILIAS_COLUMNS = List.of(
             new Column("usr_id", Value.ID),
             new Column("name", Value.NAME),
             new Column("mark", Value.EMPTY),
             new Column("comment", Value.FEEDBACK));
 
+    /** Canvas rejects a file with these columns, so it can't take the empty marks for deleted scores. */
     private static final List<Column> PLAIN_COLUMNS = List.of(
             new Column("Student", Value.NAME),
             new Column("ID", Value.ID),
@@ -88,8 +77,12 @@ public final class Gradebook {
         return csv.toString();
     }
 
-    /** Returns a warning if importing the file could overwrite or skip grades in the course system. */
-    public Optional<String> importWarning() {
+    public boolean isForCanvas() {
+        return courseSystem().equals(Optional.of(CourseSystem.CANVAS));
+    }
+
+    /** Returns what the teacher must know before importing the marks. */
+    public Optional<String> importAdvice() {
         return courseSystem().flatMap(system -> switch (system) {
             case CANVAS -> Optional.of(messages.text("grade.import-canvas"));
             case MOODLE -> Optional.of(messages.text("grade.import-moodle"));
@@ -113,7 +106,7 @@ public final class Gradebook {
 
         return switch (courseSystem().get()) {
             case MOODLE -> MOODLE_COLUMNS;
-            case CANVAS -> CANVAS_COLUMNS;
+            case CANVAS -> PLAIN_COLUMNS;
             case ILIAS -> ILIAS_COLUMNS;
         };
     }

@@ -175,6 +175,10 @@ public final class Grades {
         return List.copyOf(entries);
     }
 
+    public int countStudents() {
+        return students.size();
+    }
+
     long countRunsWith(Remark.Kind kind) {
         return entries.stream().filter(entry -> entry.has(kind)).count();
     }

@@ -99,12 +99,12 @@ class CourseDownloadTest {
             studenth  4107  -        no run, only text.html
             """, new StudentResults(grades, Grades.messages("en")).format(TERMINAL_COLUMNS));
         assertEquals(
-                List.of("Student,ID,SIS User ID,SIS Login ID,Section,kraft-lab", "\"studenta\",4100,,,,"),
+                List.of("Student,ID,Mark,Feedback", "\"studenta\",4100,,\"fine\""),
                 csv(grades).subList(0, 2));
         assertTrue(new Gradebook(grades, Grades.messages("en"))
-                .importWarning()
+                .importAdvice()
                 .orElseThrow()
-                .contains("delete the rows"));
+                .contains("run this command again"));
         assertEquals("studenta_4100_990010_run", grades.entries.get(0).name());
         assertEquals(8, grades.entries.size());
         assertEquals(Cli.ANOMALY, grades.exitCode());

@@ -26,6 +26,8 @@ import org.apache.kafka.common.errors.InterruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -91,7 +93,10 @@ import scripts.lib.steps.killnode.RuntimeKind;
             "",
             "The options for settings and faults accept comma-separated lists, and the command tests every combination"
                     + " of the values. If you omit those options, the command tests a predefined set of combinations."
-                    + " Use --list to see them."
+                    + " Use --list to see them.",
+            "",
+            "The exit code is 13 if one of your programs fails a check, and 14 if a check is inconclusive. The built-in"
+                    + " clients fail only if their settings should have prevented the anomaly."
         })
 public class FailoverMatrix implements Callable<Integer> {
     @Mixin
@@ -248,8 +253,11 @@ public class FailoverMatrix implements Callable<Integer> {
                     results);
             return Cli.INTERRUPTED;
         }
+        if (results.count(Result.FAIL) > 0) {
+            common.say("The check failed in %s.", Quantity.plain(results.count(Result.FAIL), "run"));
+        }
         common.say("The results are in %s", results);
-        return unfinished > 0 ? Cli.INCOMPLETE : Cli.OK;
+        return results.exitCode();
     }
 
     // ---- The runs to do ----

@@ -51,7 +51,7 @@ class ProgramMatrixClusterTest {
                 + String.format(PROGRAM_TEMPLATE, "1d;2p") + "\n";
         Path programList = Files.writeString(directory.resolve("list"), programs);
 
-        TestCluster.Run run = runMatrix(programList, "isolate-leader").exits(Cli.OK);
+        TestCluster.Run run = runMatrix(programList, "isolate-leader").exits(Cli.ANOMALY);
 
         Map<Object, Map<String, Object>> results = resultsByName(run);
         Map<String, Object> correct = results.get("honest");
@@ -63,7 +63,7 @@ class ProgramMatrixClusterTest {
         assertEquals(List.of("fail", batches, batches), verdictAndCounts(lossy), run.toString());
         Golden.compare("failover-matrix-of-programs", run.code(), directory.resolve("m"));
 
-        TestCluster.Run rerun = runMatrix(programList, "isolate-leader").exits(Cli.OK);
+        TestCluster.Run rerun = runMatrix(programList, "isolate-leader").exits(Cli.ANOMALY);
         assertFalse(rerun.err().contains("1 of 1"), "a complete run must not be repeated: " + rerun.err());
     }
 

@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.*;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ProgramSecrets;
 import scripts.lib.core.cli.Secrets;
@@ -31,6 +33,9 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
 
         /** Returns false if the run must be repeated when the matrix resumes. */
         boolean isFinished();
+
+        /** Returns the run's contribution to the exit code. */
+        Result testResult();
 
         /** Returns the fields of both its event and its line. */
         EventFields fields();
@@ -186,6 +191,17 @@ public abstract class MatrixResults<R extends MatrixResults.Run> {
 
     public long unfinished() {
         return runs().stream().filter(run -> !run.isFinished()).count();
+    }
+
+    /** The runs of earlier calls count too, because the table shows them. */
+    public int exitCode() {
+        VerdictRule rule = new VerdictRule();
+        runs().forEach(run -> rule.add(run.testResult()));
+        return rule.exitCode();
+    }
+
+    public long count(Result result) {
+        return runs().stream().filter(run -> run.testResult() == result).count();
     }
 
     boolean hasFinished(Object key) {

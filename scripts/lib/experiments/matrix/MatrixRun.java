@@ -57,6 +57,20 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Outcome result, 
         return proof() != Proof.UNFINISHED;
     }
 
+    /** The built-in producer is given unsafe settings on purpose, so the loss that they allow is only a measurement. */
+    @Override
+    public Result testResult() {
+        if (!isFinished()) {
+            return Result.INCOMPLETE;
+        }
+        if (program != null) {
+            return result.verdict();
+        }
+
+        boolean hasGuarantee = cell().kind() == MatrixKind.CONSUMERS || cell().isPromised();
+        return hasGuarantee && hasFailed() ? Result.FAIL : Result.PASS;
+    }
+
     MatrixCell cell() {
         return plan.cell();
     }

@@ -63,6 +63,11 @@ record ProgramResult(
     }
 
     @Override
+    public Result testResult() {
+        return outcome;
+    }
+
+    @Override
     public EventFields fields() {
         EventFields fields = new EventFields()
                 .with("name", plan.program.name())

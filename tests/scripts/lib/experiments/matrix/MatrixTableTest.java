@@ -7,6 +7,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.*;
 import java.time.*;
 import java.util.*;
+import java.util.Optional;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.writes.Stall;
+import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.steps.resilientproducer.SendSummary;
 import support.TestCluster;
 import toolkit.EventSchema;
@@ -421,5 +423,44 @@ class MatrixTableTest {
                                 .replace("incomplete", "pass")
                         + "\n");
         assertEquals(Proof.NOTHING_PROMISED, script.readFolder().runs().get(0).proof());
+    }
+
+    private int exitCodeOf(MatrixRun... runs) {
+        MatrixFolder results = new MatrixFolder(folder, MatrixKind.PRODUCERS);
+        List.of(runs).forEach(results::add);
+        return results.exitCode();
+    }
+
+    private static MatrixRun losing(String acks, long lost) {
+        return ran(acks, 2, false, MatrixCell.Fault.KILL_LEADER, "fast", 1, 1000L, lost, 0, 0);
+    }
+
+    private static MatrixRun asProgram(MatrixRun run) {
+        ProgramReport program = new ProgramReport("app {topic}", List.of(), Optional.empty());
+        return new MatrixRun(run.plan(), run.measures(), run.result(), program);
+    }
+
+    @Test
+    void aLossOfTheUsersProgramFailsTheCommand() {
+        MatrixRun aborted = MatrixRun.brokenOff(plan(UNCONFIRMED, 2), "no fault", 1);
+
+        assertEquals(Cli.OK, exitCodeOf(asProgram(losing("1", 0))));
+        assertEquals(Cli.ANOMALY, exitCodeOf(asProgram(losing("1", 5))));
+        assertEquals(Cli.ANOMALY, exitCodeOf(asProgram(losing("1", 5)), aborted));
+        assertEquals(Cli.INCOMPLETE, exitCodeOf(asProgram(losing("1", 0)), aborted));
+    }
+
+    @Test
+    void aProgramWithoutAcknowledgementsDoesNotPass() {
+        MatrixRun unacknowledged = checked(UNCONFIRMED, 1, 10, 1);
+
+        assertEquals(Cli.OK, exitCodeOf(unacknowledged));
+        assertEquals(Cli.INCOMPLETE, exitCodeOf(asProgram(unacknowledged)));
+    }
+
+    @Test
+    void theBuiltInProducerFailsOnlyWithSafeSettings() {
+        assertEquals(Cli.OK, exitCodeOf(losing("1", 5), losing("all", 0)));
+        assertEquals(Cli.ANOMALY, exitCodeOf(losing("all", 5)));
     }
 }

@@ -45,12 +45,17 @@ public final class AllCommands {
         Optional<Alias> alias =
                 aliases.stream().filter(each -> each.name().equals(words[0])).findFirst();
         if (alias.isEmpty()) {
-            System.err.println("Unknown command '" + InputParser.optionName(words[0]) + "'. "
+            System.err.println("Unknown command '" + nameIn(words[0]) + "'. "
                     + Invocation.adapt("Run './jbang help' to list them."));
             System.exit(Cli.USAGE);
         }
 
         run(alias.orElseThrow(), Arrays.stream(words).skip(1));
+    }
+
+    /** Leaves out the value of a misplaced option or setting, and the credentials of an address. */
+    private static String nameIn(String argument) {
+        return InputParser.optionName(argument).replaceFirst("(?s)[=:].*", "");
     }
 
     private static void listCommands(List<Alias> aliases) {

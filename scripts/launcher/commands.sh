@@ -142,6 +142,35 @@ select_command() {
   [[ $kl_repo != *@* ]] || kl_ref=$1
 }
 
+# Exits if the arguments start with something that JBang would reject, because its error would quote a password.
+reject_misplaced_arguments() {
+  local misplaced='' setting='^[A-Za-z_][A-Za-z0-9_.-]*=' credentials=':[^/@]+@[^/@]+:[0-9]+(,|$)'
+  while [[ -z $misplaced && $1 == -?* ]]; do
+    case $1 in
+      --deps | --repos | --cp | --class-path | -j | --java | -D | -R | --runtime-option | --java-options) shift ;;
+      -c | --code | --files | --manifest) shift ;;
+      --config | --catalog) [[ -f $2 || $2 == https://* ]] && shift || misplaced=$1 ;;
+      --deps=* | --repos=* | --cp=* | --class-path=* | --java=* | --runtime-option=* | --java-options=*) ;;
+      -[DRC]?* | -j[0-9=]* | --compile-option=* | --debug=* | --jfr=* | --javaagent=* | --main=*) ;;
+      --code=* | --files=* | --manifest=* | --module=* | --sources=* | --source-type=* | --build-dir=*) ;;
+      --config=* | --catalog=*) [[ -f ${1#*=} || ${1#*=} == https://* ]] || misplaced=${1%%=*} ;;
+      --*=*) misplaced=${1%%=*} ;;
+      --* | -?) ;;
+      *) misplaced=${1:0:2} ;;
+    esac
+    shift
+  done
+
+  if [[ -z $misplaced && ! -e $1 ]]; then
+    [[ ! $1 =~ $credentials ]] || misplaced='an address'
+    [[ ! $1 =~ $setting ]] || misplaced=${1%%=*}=...
+  fi
+  [[ -n $misplaced ]] || return 0
+
+  log "Put the command before $misplaced, as in './jbang COMMAND OPTION...'." 2>&1 | adapt_advice >&2
+  exit 2
+}
+
 # Succeeds if options of JBang precede one of our commands, as in '--deps GAV health'. It then sets kl_qualified to the
 # same arguments with the command's catalog, without which JBang finds the command only inside the repository.
 qualify_command_after_options() {

@@ -487,6 +487,26 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
+    void aPasswordBeforeTheCommandIsNotQuoted() throws Exception {
+        Map<String, String> namesByArguments = Map.of(
+                "--password=hunter2", "--password",
+                "--offline --command-property=ssl.key.password=hunter2", "--command-property",
+                "--deps a:b:1 -phunter2", "-p",
+                "--config ssl.key.password=hunter2", "--config",
+                "PGPASSWORD=hunter2", "PGPASSWORD=...",
+                "--verbose sasl.password=hunter2", "sasl.password=...",
+                "SASL_SSL://admin:hunter2@localhost:9092", "an address");
+
+        for (var misplaced : namesByArguments.entrySet()) {
+            Ended ended = runWithoutJava((misplaced.getKey() + " health").split(" "));
+
+            assertEquals(2, ended.code(), misplaced.getKey());
+            assertOneLine(ended, "Put the command before " + misplaced.getValue() + ", as in");
+            assertFalse(ended.err().contains("hunter2"), ended.err());
+        }
+    }
+
+    @Test
     void whatIsNoCommandOfOursGoesToJBang() throws Exception {
         Path fake = Files.createDirectories(temp.resolve("prints"));
         executable(fake.resolve("jbang"), "#!/usr/bin/env bash\n# not ours\nprintf '%s ' \"$@\"\n");
@@ -506,6 +526,9 @@ class LauncherTest extends LauncherFixture {
                     "a-future-command",
                     "--help",
                     "-h",
+                    "-Dname=value",
+                    "--deps=group:artifact:1.0",
+                    "--a-future-option",
                     "Tiny.java",
                     "tiny@more",
                     "perv",

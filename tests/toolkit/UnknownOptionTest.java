@@ -95,6 +95,15 @@ class UnknownOptionTest {
         assertRejects("Did you mean --input", command("crash-test"), "@" + file, "--", "app");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"PGPASSWORD=%s", "admin:%s@localhost:9092"})
+    void theReleaseJarLeavesOutAPasswordBeforeTheCommand(String argument) throws Exception {
+        TestCluster.Child jar = TestCluster.child(AllCommands.class, argument.replace("%s", VALUE), "health");
+
+        assertEquals(Cli.USAGE, jar.awaitExit());
+        assertFalse(jar.text().contains(VALUE), jar.text());
+    }
+
     @Test
     void theReleaseJarLeavesOutTheValueOfAnOptionBeforeTheCommand() throws Exception {
         TestCluster.Child jar = TestCluster.child(AllCommands.class, "--unknown=" + VALUE, "health");

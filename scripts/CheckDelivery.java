@@ -110,7 +110,8 @@ public class CheckDelivery implements Callable<Integer> {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description = "With --stored, ignore records whose timestamps are before this time, at which your program"
-                    + " started. An example is 2027-01-05T09:30:00Z.")
+                + " started. An example is 2027-01-05T09:30:00Z. By default, a record that is older than the log file"
+                + " makes the check inconclusive.")
     Instant since;
 
     @Mixin
@@ -176,9 +177,6 @@ public class CheckDelivery implements Callable<Integer> {
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         LogFiles.Origin log = LogFiles.readAll(files(), said);
-        if (since == null) {
-            common.say("If the program has used the same IDs before, pass its start time to --since.");
-        }
         return runAndPrint(() -> List.of(ReportedStoredCheck.runOnLog(
                 ResultWriter.recordingIn(common), said, word.recordId(), where, log, Optional.ofNullable(since))));
     }

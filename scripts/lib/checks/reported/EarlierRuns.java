@@ -12,14 +12,18 @@ import scripts.lib.checks.verdict.Quantity;
 /**
  * Notices that a topic's records may come from an earlier run of the program, which used the same IDs.
  *
- * <p>Nothing says when the program of a finished log started, so the evidence is the records' timestamps. A retry also
- * stores an ID twice, but it repeats only a few records, and the run then continues with new ones.
+ * <p>A record that is older than the log proves nothing. An overwritten log keeps its creation time, so the remaining
+ * evidence is the records' timestamps. A retry also stores an ID twice, but it repeats only a few records, and the run
+ * then continues with new ones.
  */
 final class EarlierRuns {
     /** Neither a retry nor the difference between two clocks is expected to be longer than this. */
     private static final long LONG_PAUSE_MS = Duration.ofHours(1).toMillis();
 
     private static final long MIN_RESTART_MS = 500;
+
+    /** A log that was written this long after the last record may be from a later run that stored nothing. */
+    private static final long MAX_REPORT_DELAY_MS = 5_000;
 
     private final ReportedRecords reported;
 
@@ -41,8 +45,16 @@ final class EarlierRuns {
         }
     }
 
-    /** Returns a reason if some reported IDs are stored only in records that seem to be older than the run. */
-    Optional<String> describeDoubt(String topic, LogFiles.Origin log) {
+    long lastRecordMs() {
+        return Arrays.stream(newestMs).max().orElse(0);
+    }
+
+    /**
+     * Returns a reason if some reported IDs are stored only in records that seem to be older than the run.
+     *
+     * @param lastRecordMs the timestamp of the last record with a reported ID in any topic
+     */
+    Optional<String> describeDoubt(String topic, LogFiles.Origin log, long lastRecordMs) {
         List<ReportedRecord> found = reported.all().stream()
                 .filter(record -> newestMs[record.index] > 0)
                 .toList();
@@ -50,7 +62,8 @@ final class EarlierRuns {
             return Optional.empty();
         }
 
-        long startMs = estimateStartMs(found, log);
+        boolean mayBeOverwritten = lastRecordMs < log.modifiedAtMs() - MAX_REPORT_DELAY_MS;
+        long startMs = Math.max(log.createdAtMs(), mayBeOverwritten ? log.modifiedAtMs() : estimateStartMs(found, log));
         List<ReportedRecord> older =
                 found.stream().filter(record -> proofMs(record) < startMs).toList();
         if (older.isEmpty()) {
@@ -71,12 +84,6 @@ final class EarlierRuns {
 
     /** Returns the latest time before which there is a reason to think that the program wasn't running. */
     private long estimateStartMs(List<ReportedRecord> found, LogFiles.Origin log) {
-        long lastMs =
-                found.stream().mapToLong(record -> newestMs[record.index]).max().orElseThrow();
-        if (lastMs < log.writtenAtMs() - LONG_PAUSE_MS) {
-            return log.writtenAtMs();
-        }
-
         // Rotated files are often passed newest first, so each file's first ID may be the run's first.
         long firstMs = log.firstIndexes().stream()
                 .flatMap(first ->

@@ -3,7 +3,10 @@ package scripts.lib.checks.reported;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,10 +24,11 @@ public final class LogFiles {
     /**
      * The evidence of when a finished log was written.
      *
-     * @param writtenAtMs when the oldest file was last written; a file that was overwritten keeps its creation time
+     * @param createdAtMs when the first file was created, or the pipe was set up; an overwritten file keeps this time
+     * @param modifiedAtMs when a file was last written; it is 0 if all input was piped
      * @param firstIndexes the index of the first ID in each file
      */
-    public record Origin(long writtenAtMs, List<Integer> firstIndexes) {}
+    public record Origin(long createdAtMs, long modifiedAtMs, List<Integer> firstIndexes) {}
 
     /** Reads each file once, and marks the input as incomplete if a rotated part of one of the logs wasn't named. */
     public static Origin readAll(List<File> logs, ReportedRecords reported) throws IOException {
@@ -37,14 +41,24 @@ public final class LogFiles {
             }
         }
 
-        long writtenAtMs = System.currentTimeMillis();
+        long createdAtMs = Long.MAX_VALUE;
+        long modifiedAtMs = 0;
         for (File log : logs) {
             if (isRegularFile(log)) {
                 requireRotatedFiles(log, readFiles, reported);
-                writtenAtMs = Math.min(writtenAtMs, log.lastModified());
+                BasicFileAttributes times = Files.readAttributes(log.toPath(), BasicFileAttributes.class);
+                createdAtMs = Math.min(createdAtMs, times.creationTime().toMillis());
+                modifiedAtMs = Math.max(modifiedAtMs, times.lastModifiedTime().toMillis());
+            } else {
+                createdAtMs = Math.min(createdAtMs, pipelineStart().toEpochMilli());
             }
         }
-        return new Origin(writtenAtMs, firstIndexes);
+        return new Origin(createdAtMs, modifiedAtMs, firstIndexes);
+    }
+
+    /** A shell starts all processes of a pipeline together. */
+    private static Instant pipelineStart() {
+        return ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
     }
 
     private static boolean isRegularFile(File log) {

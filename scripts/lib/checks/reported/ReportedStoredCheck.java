@@ -169,17 +169,23 @@ public final class ReportedStoredCheck {
                         + " wrong, or the program sets old timestamps");
             }
             compareCounts();
-            for (TopicScan scan : scans) {
-                undatedLog
-                        .flatMap(log -> scan.earlierRuns.describeDoubt(scan.topic, log))
-                        .ifPresent(doubts::add);
-            }
+            undatedLog.ifPresent(this::checkAges);
         }
 
         if (listener != null) {
             scans.forEach(TopicScan::notifyListener);
         }
         return verdict(topics);
+    }
+
+    private void checkAges(LogFiles.Origin log) {
+        long lastRecordMs = scans.stream()
+                .mapToLong(scan -> scan.earlierRuns.lastRecordMs())
+                .max()
+                .orElse(0);
+        for (TopicScan scan : scans) {
+            scan.earlierRuns.describeDoubt(scan.topic, log, lastRecordMs).ifPresent(doubts::add);
+        }
     }
 
     /** If no topic could be read, for example because of a typo in its name, no record counts as missing. */

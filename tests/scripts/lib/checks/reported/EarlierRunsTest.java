@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.log.EndOffsets;
@@ -40,10 +45,42 @@ class EarlierRunsTest {
                 .checkLog(Set.of(BinaryTopic.NAME), log, since);
     }
 
+    /** Checks a log whose first file is older than all records, as after it was overwritten. */
     private Result resultOf(long logAgeSeconds, Integer... firstIndexes) throws Exception {
-        return check(new LogFiles.Origin(NOW_MS - logAgeSeconds * 1000, List.of(firstIndexes)), Optional.empty())
-                .outcome()
-                .result();
+        return resultOf(new LogFiles.Origin(0, NOW_MS - logAgeSeconds * 1000, List.of(firstIndexes)));
+    }
+
+    private Result resultOf(LogFiles.Origin log) throws Exception {
+        return check(log, Optional.empty()).outcome().result();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, PASS", "1, PASS", "2, INCOMPLETE", "21, INCOMPLETE", "15000, INCOMPLETE"})
+    void aRecordThatIsOlderThanTheLogProvesNothing(long createdAfterMs, Result expected) throws Exception {
+        write(1, 20, 0);
+
+        long createdAtMs = NOW_MS + createdAfterMs;
+        assertEquals(expected, resultOf(new LogFiles.Origin(createdAtMs, createdAtMs + 100, List.of(0))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, PASS", "15, INCOMPLETE"})
+    void aRerunThatStoresNothingMayHaveOverwrittenTheLog(long recordAgeSeconds, Result expected) throws Exception {
+        write(1, 20, recordAgeSeconds);
+
+        assertEquals(expected, resultOf(0, 0));
+    }
+
+    @Test
+    void theLogIsDatedByItsFile(@TempDir Path directory) throws Exception {
+        Path log = Files.writeString(directory.resolve("app.log"), "stored 1\n");
+        FileTime created = Files.readAttributes(log, BasicFileAttributes.class).creationTime();
+        FileTime modified = FileTime.from(created.toInstant().plusSeconds(DAY_SECONDS));
+        Files.setLastModifiedTime(log, modified);
+
+        LogFiles.Origin origin = LogFiles.readAll(List.of(log.toFile()), BinaryTopic.newCollector());
+
+        assertEquals(new LogFiles.Origin(created.toMillis(), modified.toMillis(), List.of(0)), origin);
     }
 
     @ParameterizedTest
@@ -62,7 +99,7 @@ class EarlierRunsTest {
             throws Exception {
         write(oldFirst, oldLast, ageSeconds);
         write(first, last, 0);
-        LogFiles.Origin log = new LogFiles.Origin(NOW_MS, List.of(0));
+        LogFiles.Origin log = new LogFiles.Origin(0, NOW_MS, List.of(0));
 
         ReportedVerdict undated = check(log, Optional.empty());
         ReportedVerdict dated = check(log, Optional.of(Instant.ofEpochMilli(NOW_MS)));
@@ -104,6 +141,6 @@ class EarlierRunsTest {
         write(11, 20, DAY_SECONDS);
         write(1, 10, 0);
 
-        assertEquals(Result.PASS, resultOf(DAY_SECONDS, 0, 10));
+        assertEquals(Result.PASS, resultOf(0, 0, 10));
     }
 }

@@ -176,6 +176,7 @@ public class CheckDelivery implements Callable<Integer> {
         Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
+        said.intendedTopics = where;
         LogFiles.Origin log = LogFiles.readAll(files(), said);
         return runAndPrint(() -> List.of(ReportedStoredCheck.runOnLog(
                 ResultWriter.recordingIn(common), said, word.recordId(), where, log, Optional.ofNullable(since))));

@@ -49,6 +49,9 @@ public final class ReportedRecords {
     /** The group whose consumers print the matching lines, if the user has named one. */
     public Optional<String> group = Optional.empty();
 
+    /** The topics in which the records belong. It is empty if the user hasn't named any. */
+    public Set<String> intendedTopics = Set.of();
+
     private final String option;
     private final Pattern pattern;
     private final Map<String, ReportedRecord> recordsById = new LinkedHashMap<>();

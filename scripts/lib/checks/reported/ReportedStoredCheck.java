@@ -2,6 +2,7 @@ package scripts.lib.checks.reported;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,6 +170,7 @@ public final class ReportedStoredCheck {
                         + " wrong, or the program sets old timestamps");
             }
             compareCounts();
+            checkTopics();
             undatedLog.ifPresent(this::checkAges);
         }
 
@@ -176,6 +178,30 @@ public final class ReportedStoredCheck {
             scans.forEach(TopicScan::notifyListener);
         }
         return verdict(topics);
+    }
+
+    /** A copy in another topic, such as a dead-letter topic, must not make up for a missing record. */
+    private void checkTopics() {
+        List<TopicScan> holders =
+                scans.stream().filter(scan -> scan.matches.hasMatches()).toList();
+        for (ReportedRecord record : reported.all()) {
+            List<String> topics = holders.stream()
+                    .filter(scan -> scan.matches.count(record) > 0)
+                    .map(scan -> scan.topic)
+                    .toList();
+            boolean isInRightTopic = reported.intendedTopics.isEmpty()
+                    ? topics.size() == holders.size()
+                    : !Collections.disjoint(topics, reported.intendedTopics);
+
+            if (!topics.isEmpty() && !isInRightTopic) {
+                String advice = reported.intendedTopics.isEmpty()
+                        ? ", which may be the wrong topic (name the right ones with --topic)"
+                        : " and not in " + String.join(" or ", reported.intendedTopics);
+                doubts.add("some reported IDs, such as " + ReportedRecords.abbreviate(record.id) + ", are only in "
+                        + String.join(" and ", topics) + advice);
+                return;
+            }
+        }
     }
 
     private void checkAges(LogFiles.Origin log) {

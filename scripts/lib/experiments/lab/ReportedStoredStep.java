@@ -55,6 +55,9 @@ public final class ReportedStoredStep {
         topics.retainAll(DeliveryCheck.withoutInternalTopics(
                 topics, directory.file("ledger.jsonl").toFile()));
 
+        // The lab has no --topic, so a program that uses only topics of its own may spread its records over them.
+        reported.intendedTopics = topics.contains(LabProducer.TOPIC) ? Set.of(LabProducer.TOPIC) : topics;
+
         ReportedVerdict result = ReportedStoredCheck.run(
                 ResultWriter.recordingIn(common), reported, options.recordId(), topics, initialEndOffsets.offsets());
         result.requireNotInterrupted();

@@ -122,6 +122,7 @@ public final class ReportedRecordsOptions {
         RecordId recordId = storedOptions.recordId();
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
+            stored.intendedTopics = filter.explicitTopics();
             Set<String> topics =
                     topicsToSearch(common, DeliveryCheck.withoutInternalTopics(writtenTopics, ledger), filter);
             verdicts.add(ReportedStoredCheck.run(context, stored, recordId, topics, endOffsetsAtStart));

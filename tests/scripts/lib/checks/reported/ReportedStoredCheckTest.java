@@ -72,6 +72,16 @@ class ReportedStoredCheckTest {
                 .check(new TreeSet<>(topics.keySet()));
     }
 
+    private static ReportedVerdict checkIn(Set<String> intendedTopics, String output, Map<String, Log> topics)
+            throws Exception {
+        ReportedRecords reported = collectReports(STORED_PATTERN, output);
+        reported.intendedTopics = intendedTopics;
+        ReportedRecordsCheck.Reader reader = check ->
+                TopicReader.read(new ModelledTopic(check.topic, "id", List.of(topics.get(check.topic))), check);
+        return new ReportedStoredCheck(reported, new RecordId(null, null), new EndOffsets(Map.of(), Map.of()), reader)
+                .check(new TreeSet<>(topics.keySet()));
+    }
+
     /** Overrides the cleanup policy of an in-memory topic. */
     private record TopicWithPolicy(ModelledTopic topic, String policy) implements TopicSource {
         @Override
@@ -165,9 +175,33 @@ class ReportedStoredCheckTest {
     }
 
     @Test
-    void acceptsRecordInAnyOfSeveralTopics() throws Exception {
+    void aRecordInAnotherTopicDoesNotProveItsDelivery() throws Exception {
+        String output = "order a stored\norder b stored\n";
+        Map<String, Log> split = Map.of("dead-letters", log(0, "b=2"), "orders", log(0, "a=1"));
+        Map<String, Log> audited = Map.of("audit", log(0, "b=2", "a=1"), "orders", log(0, "a=1"));
+
+        assertEquals("incomplete", check(output, null, split).verdict());
+        assertEquals(
+                "INCOMPLETE: the program reported 2 distinct IDs as stored; some reported IDs, such as b, are only in"
+                        + " audit, which may be the wrong topic (name the right ones with --topic)",
+                summarize(check(output, null, audited)));
+        assertEquals("incomplete", checkIn(Set.of("orders"), output, audited).verdict());
+        assertEquals("pass", checkIn(Set.of("audit"), output, audited).verdict());
+    }
+
+    @Test
+    void passesIfEveryTopicWithReportedIdsHasThemAll() throws Exception {
+        Map<String, Log> topics =
+                Map.of("audit", log(0, "b=2", "a=1"), "metrics", log(0, "cpu=1"), "orders", log(0, "a=1", "b=2"));
+
+        assertEquals(
+                "pass", check("order a stored\norder b stored\n", null, topics).verdict());
+    }
+
+    @Test
+    void acceptsRecordInAnyOfTheNamedTopics() throws Exception {
         Map<String, Log> topics = Map.of("audit", log(0, "b=2", "a=1"), "orders", log(0, "a=1"));
-        ReportedVerdict verdict = check("order a stored\norder b stored\n", null, topics);
+        ReportedVerdict verdict = checkIn(topics.keySet(), "order a stored\norder b stored\n", topics);
 
         assertEquals(
                 "PASS: the program reported 2 distinct IDs as stored; every reported ID is in audit, orders",
@@ -352,7 +386,7 @@ class ReportedStoredCheckTest {
 
         assertEquals(
                 "pass",
-                check("order a stored\norder b stored\norder b stored\n", null, topics)
+                checkIn(topics.keySet(), "order a stored\norder b stored\norder b stored\n", topics)
                         .verdict());
     }
 

@@ -92,7 +92,8 @@ import scripts.lib.options.checks.TopicOption;
             "",
             "The last line is the overall verdict. After Ctrl-C, the exit code is 130. The exit code is 13 if a record"
                     + " was lost or skipped, or if a duplicate violates --guarantee. The exit code is 14 if some data"
-                    + " couldn't be read, or if the program succeeded without sending or committing any records."
+                    + " couldn't be read, if some traffic can't be checked, such as that of a share group, or if the"
+                    + " program succeeded without sending or committing any records."
                     + " Otherwise, witness returns the program's exit code."
         })
 public class Witness implements Callable<Integer> {

@@ -6,7 +6,6 @@
 //SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java
 //SOURCES ../lib/checks/delivery/LedgersByKind.java
-//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/stored/ResultWriter.java
 //SOURCES ../lib/checks/stored/UncheckedTrafficWriter.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java

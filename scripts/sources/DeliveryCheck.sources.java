@@ -34,6 +34,7 @@
 //SOURCES ../lib/checks/delivery/SharedDeliveries.java
 //SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java

@@ -27,7 +27,6 @@
 //SOURCES ../lib/analysis/report/PageAccess.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java
-//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java
 //SOURCES ../lib/checks/reported/SkipEvidence.java
 //SOURCES ../lib/checks/stored/ReplicaResultWriter.java

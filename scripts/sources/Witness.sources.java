@@ -6,7 +6,6 @@
 //SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java
-//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/reported/LogPart.java
 //SOURCES ../lib/checks/reported/OutputFollower.java
 //SOURCES ../lib/checks/reported/ReportedProcessedCheck.java

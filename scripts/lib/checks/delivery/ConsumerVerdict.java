@@ -14,7 +14,8 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
 /**
- * The result of checking one group's commits in one topic.
+ * The result of checking one group's commits in one topic. The verdict on {@link UncheckedTraffic} has an empty group
+ * and topic.
  *
  * @param clients the client IDs of the group's consumers
  * @param committed the number of offsets that the group committed past
@@ -28,6 +29,13 @@ public record ConsumerVerdict(
         long committed,
         long neverRead)
         implements Verdict<ConsumerAnomaly> {
+
+    private static final String UNCHECKED_TRAFFIC = "the proxy saw traffic that it can't check";
+
+    @Override
+    public String subject() {
+        return topic.isEmpty() ? "traffic" : topic;
+    }
 
     @Override
     public CheckResult checkResult() {
@@ -68,6 +76,10 @@ public record ConsumerVerdict(
 
     @Override
     public String headline() {
+        if (topic.isEmpty()) {
+            return UNCHECKED_TRAFFIC;
+        }
+
         String scope = " in " + topic + " (" + Quantity.of(committed, "committed offset") + ")";
         return switch (outcome.result()) {
             case PASS -> "group " + group + " received every record that it committed" + scope;
@@ -78,6 +90,10 @@ public record ConsumerVerdict(
 
     @Override
     public String sentence() {
+        if (topic.isEmpty()) {
+            return withFindings(UNCHECKED_TRAFFIC);
+        }
+
         String scope = "group " + group + " committed " + Quantity.plain(committed, "offset") + " in " + topic;
         String passed = outcome.result() == Result.PASS ? "; it received every record that it committed" : "";
         return withFindings(scope + passed);
@@ -99,6 +115,10 @@ public record ConsumerVerdict(
 
     @Override
     public String limits() {
+        if (topic.isEmpty()) {
+            return "";
+        }
+
         String aheadAdvice = count(ConsumerAnomaly.AHEAD) == 0 ? "" : explanation(ConsumerAnomaly.AHEAD) + "\n";
         String neverReadAdvice = neverRead == 0
                 ? ""

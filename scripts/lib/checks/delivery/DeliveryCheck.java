@@ -84,7 +84,16 @@ public final class DeliveryCheck {
                     Cli.INCOMPLETE,
                     "No client sent a record and no group committed an offset, so there is nothing to check.");
         }
+        if (verdicts.stream().noneMatch(verdict -> verdict.outcome().interrupted())) {
+            UncheckedTraffic.verdict(consumers, topics).map(context::conclude).ifPresent(verdicts::add);
+        }
         return verdicts;
+    }
+
+    /** Returns an inconclusive verdict if the witness ledgers have traffic that no check covers. */
+    public static Optional<ConsumerVerdict> checkCoverage(CheckContext context, List<File> ledgers) throws IOException {
+        return UncheckedTraffic.verdict(ConsumerLedger.read(ledgers), TopicFilter.ALL)
+                .map(context::conclude);
     }
 
     /** Returns the topics without those that a Kafka Streams application in the ledger uses internally. */

@@ -2,9 +2,15 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
@@ -24,6 +30,35 @@ public record UncheckedTraffic(String kind, String subject) {
 
     public String describe(Messages messages) {
         return messages.text("unchecked." + kind, Cli.printable(subject));
+    }
+
+    /** Returns an inconclusive verdict without a group or a topic, if this traffic could hide a loss. */
+    static Optional<ConsumerVerdict> verdict(ConsumerLedger ledger, TopicFilter topics) {
+        List<String> reasons = find(ledger).stream()
+                .filter(traffic -> traffic.preventsPass(topics))
+                .map(UncheckedTraffic::toClause)
+                .toList();
+        if (reasons.isEmpty()) {
+            return Optional.empty();
+        }
+
+        Findings<ConsumerAnomaly> noFindings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
+        var outcome = new Verdict.Outcome<>(Result.INCOMPLETE, noFindings, Set.of(), reasons, false);
+        return Optional.of(new ConsumerVerdict(outcome, "", "", List.of(), 0, 0));
+    }
+
+    /** The input and the output of a relay are each checked. Only its author knows how they should be related. */
+    private boolean preventsPass(TopicFilter topics) {
+        return switch (kind) {
+            case "input-and-output" -> false;
+            case "reads" -> topics.includes(subject);
+            default -> true;
+        };
+    }
+
+    private String toClause() {
+        String sentence = describe(Diagnosis.ENGLISH);
+        return sentence.substring(0, 1).toLowerCase(Locale.ROOT) + sentence.substring(1, sentence.length() - 1);
     }
 
     static Set<UncheckedTraffic> find(ConsumerLedger ledger) {
@@ -58,6 +93,14 @@ public record UncheckedTraffic(String kind, String subject) {
     private static boolean isCommitted(ConsumerLedger ledger, ConsumerLedger.Consumer consumer, String topic) {
         return ledger.commits().stream()
                 .filter(commits -> commits.topic.equals(topic) && !commits.confirmed.isEmpty())
-                .anyMatch(commits -> consumer.groups().contains(commits.group));
+                .anyMatch(commits -> consumer.groups().contains(commits.group)
+                        || (consumer.mayReadFor(commits.group) && !hasOwnReader(ledger, commits)));
+    }
+
+    /** A transactional producer may commit for a consumer that has never named the group. */
+    private static boolean hasOwnReader(ConsumerLedger ledger, ConsumerLedger.GroupCommits commits) {
+        return ledger.consumers.stream()
+                .anyMatch(consumer -> consumer.groups().contains(commits.group)
+                        && consumer.topicsWithDeliveries().contains(commits.topic));
     }
 }

@@ -26,7 +26,7 @@ public final class OverallVerdict {
         doubts.add(clause);
     }
 
-    /** Adds sentences about traffic that no check covers. They don't change the result. */
+    /** Adds sentences about traffic that no check covers. A verdict decides whether it prevents a pass. */
     public void addUnchecked(List<String> sentences) {
         unchecked.addAll(sentences);
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param checks the newest first
  * @param missing the checks that the run's clients call for, but that have no result
  * @param expectations for each condition of the scenario's "expect" steps, whether it was met every time
- * @param unchecked sentences about the traffic that no check covers, which don't change the result
+ * @param unchecked sentences about the traffic that no check covers; the checks decide whether it prevents a pass
  * @param isUnfinished whether the run ended before all of its steps
  * @param otherExitCode the code of something that isn't a check, such as the user's program
  */

@@ -19,6 +19,7 @@ import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.stored.ReplicaResultWriter;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.stored.UncheckedTrafficWriter;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -105,8 +106,10 @@ public final class LabChecks {
 
         // The user's producer may consume records too.
         if (verdict.program.isPresent()) {
-            var readers = DeliveryCheck.checkGroups(
-                    ResultWriter.recordingIn(connection("check-delivery")), List.of(file("ledger.jsonl")));
+            CheckContext context = ResultWriter.recordingIn(connection("check-delivery"));
+            List<File> ledgers = List.of(file("ledger.jsonl"));
+            var readers = new ArrayList<>(DeliveryCheck.checkGroups(context, ledgers));
+            DeliveryCheck.checkCoverage(context, ledgers).ifPresent(readers::add);
             verdict.readers = readers.isEmpty() ? null : new LabGroupResult(readers);
         }
     }

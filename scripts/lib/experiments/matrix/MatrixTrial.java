@@ -2,6 +2,7 @@ package scripts.lib.experiments.matrix;
 
 import static scripts.lib.experiments.matrix.Measure.*;
 
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -26,7 +28,9 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.stored.ResultWriter;
+import scripts.lib.checks.verdict.CheckContext;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Session;
 import scripts.lib.experiments.scenario.ScenarioAction;
@@ -98,8 +102,27 @@ final class MatrixTrial {
         if (isKept && verdict.result() != Result.PASS) keep(load.ledger, verdict.result(), findings);
         MatrixRun run = result(plan, measured, verdict, tookMs());
         if (cluster.word.stored != null) run = withItsWord(run, load.topic, logStart);
+        MatrixRun.Outcome outcome = cell.isOfOwnProducer() ? withOtherTraffic(run.result(), load.ledger) : run.result();
         return new MatrixRun(
-                plan, run.measures(), run.result(), load.producer.report().orElse(null));
+                plan, run.measures(), outcome, load.producer.report().orElse(null));
+    }
+
+    /** The user's producer may also read records. */
+    private MatrixRun.Outcome withOtherTraffic(MatrixRun.Outcome outcome, Path ledger) throws Exception {
+        CheckContext context = ResultWriter.recordingIn(cluster.connection("check-delivery", event -> {}));
+        List<File> ledgers = List.of(ledger.toFile());
+        List<Verdict<?>> verdicts = new ArrayList<>(DeliveryCheck.checkGroups(context, ledgers));
+        DeliveryCheck.checkCoverage(context, ledgers).ifPresent(verdicts::add);
+
+        List<String> reasons = new ArrayList<>(outcome.reasons());
+        for (Verdict<?> verdict : verdicts) {
+            verdict.requireNotInterrupted();
+            if (verdict.result() != Result.PASS) {
+                reasons.add(verdict.sentence());
+            }
+        }
+        return new MatrixRun.Outcome(
+                VerdictRule.of(verdicts).add(outcome.verdict()).result(), tookMs(), reasons);
     }
 
     /** Adds what the program says to be stored, and is not. */

@@ -165,6 +165,7 @@ public final class UserGroup {
         }
 
         verdicts.addAll(DeliveryCheck.checkWitnessed(ResultWriter.recordingIn(common), ledgers, powerLoss));
+        DeliveryCheck.checkCoverage(ResultWriter.recordingIn(common), ledgers).ifPresent(verdicts::add);
         return verdicts;
     }
 

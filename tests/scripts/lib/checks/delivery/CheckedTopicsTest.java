@@ -136,10 +136,18 @@ class CheckedTopicsTest extends LedgerFixture {
         List<Verdict<?>> verdicts = DeliveryCheck.checkClients(context, witnessLedgers(), null, only());
 
         assertEquals(
-                List.of("t [the topic is missing]", "u [the topic is missing]", "gap [the topic is missing]", "in []"),
+                List.of(
+                        "t [the topic is missing]",
+                        "u [the topic is missing]",
+                        "gap [the topic is missing]",
+                        "in []",
+                        " [the commits of group g weren't checked for partitions that it didn't read through the"
+                                + " proxy]"),
                 summaries(verdicts));
         assertEquals(List.of(List.of("r/app#1", "r/app#3")), json(verdicts.get(0), "producers"));
-        assertEquals(List.of("verdict", "verdict", "consumer-verdict", "consumer-verdict"), command.eventTypes);
+        assertEquals(
+                List.of("verdict", "verdict", "consumer-verdict", "consumer-verdict", "consumer-verdict"),
+                command.eventTypes);
     }
 
     @Test

@@ -13,6 +13,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Checksum;
 
 /** Checks what a witness ledger reveals about a whole program: repeated writes, dropped writes and unchecked reads. */
@@ -197,6 +200,46 @@ class ProgramWritesTest extends CheckerFixture {
         assertEquals(
                 Set.of(new UncheckedTraffic("share-group", "workers"), relay),
                 unchecked(CONSUMER, shareGroup, header(1, "")));
+    }
+
+    private List<String> coverageDoubts(TopicFilter topics, String... lines) throws Exception {
+        return UncheckedTraffic.verdict(ConsumerLedger.read(List.of(ledger(lines))), topics).stream()
+                .filter(verdict -> verdict.exitCode() == Cli.INCOMPLETE)
+                .flatMap(verdict -> verdict.incomplete().stream())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "share-group | share group x wasn't checked",
+                "reset | the offset reset of group x wasn't checked",
+                "request | requests of the type 'x' weren't checked",
+                "of-a-later-release | requests of the type 'x' weren't checked"
+            })
+    void trafficThatTheProxyCannotJudgePreventsAPass(String kind, String reason) throws Exception {
+        String traffic = "{'consumer':1,'unchecked':'" + kind + "','subject':'x'}";
+
+        assertEquals(List.of(reason), coverageDoubts(TopicFilter.ALL, CONSUMER, traffic, header(1, "")));
+    }
+
+    @Test
+    void readsAndCommitsPassOnlyTogether() throws Exception {
+        assertEquals(List.of(), coverageDoubts(TopicFilter.ALL, CONSUMER, IN_GROUP, DELIVERY, COMMIT, header(1, "")));
+        assertEquals(
+                1, coverageDoubts(TopicFilter.ALL, CONSUMER, IN_GROUP, COMMIT).size());
+        assertEquals(
+                1, coverageDoubts(TopicFilter.ALL, CONSUMER, IN_GROUP, DELIVERY).size());
+        assertEquals(List.of(), coverageDoubts(new TopicFilter(Set.of("out")), CONSUMER, IN_GROUP, DELIVERY));
+    }
+
+    @Test
+    void aProducerMayCommitForAConsumerWithoutAGroup() throws Exception {
+        String withoutGroup = "{'consumer':1,'group':''}";
+
+        assertEquals(List.of(), coverageDoubts(TopicFilter.ALL, CONSUMER, withoutGroup, DELIVERY, COMMIT));
     }
 
     @Test

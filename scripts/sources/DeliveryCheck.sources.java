@@ -31,6 +31,7 @@
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
 //SOURCES ../lib/checks/delivery/RelayCheck.java
+//SOURCES ../lib/checks/delivery/ReusedOffsets.java
 //SOURCES ../lib/checks/delivery/SharedDeliveries.java
 //SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java

@@ -26,7 +26,7 @@ import scripts.lib.core.util.OffsetRanges.Range;
  * Compares the offsets that a group committed past in one topic with the offsets that were delivered to its consumers.
  *
  * <p>An undelivered offset doesn't prove that a record was skipped, because the log may contain no record at that
- * offset. The checker therefore reads the log, but only the undelivered parts.
+ * offset. The checker therefore reads the undelivered parts of the log. {@link ReusedOffsets} reads the delivered ones.
  */
 final class CommitChecker extends LogCheck {
     private final GroupCommits commits;
@@ -50,7 +50,7 @@ final class CommitChecker extends LogCheck {
     /** An unreliable ledger may lack deliveries or mix up two topics, so its anomalies don't fail the check. */
     private final boolean isLedgerReliable;
 
-    /** Whether a commit with an unknown outcome or an unknown previous offset may cover undelivered offsets. */
+    /** Whether a commit that the proxy couldn't fully observe may cover undelivered offsets. */
     private boolean hasUncertainCommit;
 
     private long neverRead;
@@ -71,6 +71,7 @@ final class CommitChecker extends LogCheck {
 
         commits.confirmed.forEach(this::checkConfirmedCommits);
         commits.uncertain.forEach(this::checkUncertainCommits);
+        commits.bypassed.forEach(this::checkBypassedCommits);
         commits.failedLookups.forEach(this::checkFailedLookup);
         commits.startOffsets.forEach(this::checkStartOffset);
     }
@@ -83,9 +84,7 @@ final class CommitChecker extends LogCheck {
             if (checker.hasNothingToCheck()) {
                 continue;
             }
-            if (checker.needsLog()) {
-                TopicReader.readTolerantly(context, checker);
-            }
+            checker.readLog(check -> TopicReader.readTolerantly(context, check));
 
             ConsumerVerdict verdict = checker.verdict();
             context.conclude(verdict);
@@ -115,6 +114,20 @@ final class CommitChecker extends LogCheck {
     /** Returns true if some offsets weren't delivered. Only the log can show whether they contain records. */
     boolean needsLog() {
         return !undelivered.isEmpty() || !unattributed.isEmpty() || !beforeStart.isEmpty();
+    }
+
+    /** Reads as much of the log as the verdict needs. */
+    void readLog(RelayCheck.LogSource reader) throws Exception {
+        if (needsLog()) {
+            reader.readInto(this);
+        }
+
+        ReusedOffsets reuse = new ReusedOffsets(commits, ledger);
+        if (reuse.needsLog() && !interrupted) {
+            reader.readInto(reuse);
+            incomplete.addAll(reuse.incomplete);
+            interrupted = reuse.interrupted;
+        }
     }
 
     /** Builds the verdict. Call this once, after the log has been read. */
@@ -164,6 +177,18 @@ final class CommitChecker extends LogCheck {
         hasUncertainCommit = true;
         incomplete.add("the group's commit of offset " + (offsets.last() + 1) + " in partition " + partition
                 + " has an unknown outcome, because the response was lost");
+    }
+
+    /** A client may only be watching the offsets of a group that works elsewhere. */
+    private void checkBypassedCommits(int partition, OffsetRanges offsets) {
+        OffsetRanges missing = withoutDelivered(partition, offsets);
+        if (missing.isEmpty() || possibleReaders(partition).isEmpty()) {
+            return;
+        }
+
+        hasUncertainCommit = true;
+        incomplete.add("a commit or a reset that bypassed the proxy moved the group past offset " + missing.first()
+                + " of partition " + partition + ", which the proxy didn't deliver");
     }
 
     /** The group's previous offset matters only if its consumers use the proxy and didn't receive every record. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -92,6 +93,9 @@ final class ConsumerLedger {
      */
     record Reread(int partition, long offset, long atMicros, long commits) {}
 
+    /** A consumer received the record before this offset, which a leader had written in this epoch. */
+    private record EpochEnd(Consumer consumer, String topic, String topicId, int partition, int epoch, long offset) {}
+
     /** The commits of one group in one topic. All maps are keyed by partition. */
     static final class GroupCommits {
         final String group;
@@ -108,6 +112,9 @@ final class ConsumerLedger {
 
         /** The committed offsets whose deliveries the proxy couldn't attribute to the group. */
         final Map<Integer, OffsetRanges> unattributed = new TreeMap<>();
+
+        /** The offsets that a commit or a reset moved the group past without using the proxy. */
+        final Map<Integer, OffsetRanges> bypassed = new TreeMap<>();
 
         final List<Reread> rereads = new ArrayList<>();
         final List<FailedLookup> failedLookups = new ArrayList<>();
@@ -165,6 +172,12 @@ final class ConsumerLedger {
                 return doubtful.isPresent();
             }
 
+            if (line.containsKey("bypassed")) {
+                Optional<Range> passed = parseRange(line.get("bypassed"));
+                passed.ifPresent(bypassed.computeIfAbsent(partition, p -> new OffsetRanges())::add);
+                return passed.isPresent();
+            }
+
             boolean isConfirmed = line.containsKey("committed");
             Optional<Range> range = parseRange(line.get(isConfirmed ? "committed" : "unanswered"));
             if (range.isEmpty()) {
@@ -199,6 +212,7 @@ final class ConsumerLedger {
 
     private final Set<String> streamsGroups = new TreeSet<>();
     private final List<GroupCommits> allCommits = new ArrayList<>();
+    private final List<EpochEnd> epochEnds = new ArrayList<>();
 
     static ConsumerLedger read(List<File> files) throws IOException {
         return read(files, run -> true);
@@ -228,6 +242,16 @@ final class ConsumerLedger {
                 .flatMap(consumer -> consumer.deliveredRanges(commits.topic, commits.topicId, partition).stream())
                 .filter(range -> range.count() > 0)
                 .toList();
+    }
+
+    /** Returns where the group's deliveries from each leader epoch ended. Ledgers of earlier releases lack them. */
+    NavigableMap<Integer, Long> deliveredEpochEnds(GroupCommits commits, int partition) {
+        NavigableMap<Integer, Long> ends = new TreeMap<>();
+        epochEnds.stream()
+                .filter(end -> end.partition == partition && commits.isAbout(end.topic, end.topicId))
+                .filter(end -> end.consumer.mayReadFor(commits.group))
+                .forEach(end -> ends.merge(end.epoch, end.offset, Math::max));
+        return ends;
     }
 
     /** Returns true if the topic is an internal topic of a Kafka Streams application in this ledger. */
@@ -326,6 +350,10 @@ final class ConsumerLedger {
 
         if (namesConsumer) {
             Consumer consumer = consumers.get(consumerNumber - 1);
+            if (line.get("epoch") instanceof Integer epoch && line.get("before") instanceof Number end) {
+                return epochEnds.add(new EpochEnd(consumer, topic, topicId, partition, epoch, end.longValue()));
+            }
+
             Optional<Range> delivered = parseRange(line.get("delivered"));
             delivered.ifPresent(range -> consumer.addDelivery(topic, partition, new Delivery(topicId, range)));
             return delivered.isPresent();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -93,6 +94,30 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
                 consumers.onOffsetLookedUp(commit, partition, offset);
             }
         }
+    }
+
+    /** Finds the commits and resets that have bypassed the proxy since it last saw each group's offsets. */
+    void lookUpFinalOffsets() {
+        consumers.trackedPartitionsByGroup().forEach((group, partitions) -> {
+            Map<TopicPartition, Partition> byName = partitions.stream()
+                    .filter(this::isCurrent)
+                    .collect(Collectors.toMap(CommitTracker::byName, p -> p));
+            if (byName.isEmpty()) {
+                return;
+            }
+
+            try {
+                lookup.committedOffsets(group, byName.keySet())
+                        .forEach((name, offset) -> consumers.onFinalOffset(group, byName.get(name), offset));
+            } catch (IOException e) {
+                // The commits that passed through the proxy can still be checked.
+            }
+        });
+    }
+
+    /** The offsets under the name of a recreated topic belong to its successor. */
+    private boolean isCurrent(Partition partition) {
+        return topics.resolve(partition.topic().name, Uuid.ZERO_UUID) == partition.topic();
     }
 
     private static TopicPartition byName(Partition partition) {

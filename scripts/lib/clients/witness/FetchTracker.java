@@ -135,17 +135,22 @@ final class FetchTracker {
     private void recordDelivery(Client client, Partition partition, Long fetchOffset, MemoryRecords records) {
         long firstOffset = -1;
         long lastOffset = -1;
+        Map<Integer, Long> endsByEpoch = new HashMap<>();
         for (RecordBatch batch : records.batches()) {
             if (firstOffset < 0) {
                 firstOffset = batch.baseOffset();
             }
             lastOffset = batch.lastOffset();
+            if (batch.partitionLeaderEpoch() != RecordBatch.NO_PARTITION_LEADER_EPOCH) {
+                endsByEpoch.put(batch.partitionLeaderEpoch(), lastOffset + 1);
+            }
         }
 
         if (lastOffset >= 0) {
             long startOffset = fetchOffset == null ? firstOffset : fetchOffset;
             reachedOffsets.merge(partition, lastOffset + 1, Math::max);
             consumers.onDelivery(client, partition, startOffset, lastOffset + 1);
+            consumers.onEpochsDelivered(client, partition, endsByEpoch);
         }
     }
 }

@@ -345,6 +345,7 @@ public final class WitnessLedger implements Closeable {
     public synchronized void close() throws IOException {
         transactions.allOpen().forEach(this::writeTransaction);
         stalls.finish();
+        new CommitTracker(topics, consumers, transactions, lookup).lookUpFinalOffsets();
 
         // Wait for pending lookups first, so that the remaining lines can include topic IDs.
         lookup.close();

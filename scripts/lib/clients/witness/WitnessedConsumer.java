@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
@@ -28,6 +29,9 @@ final class WitnessedConsumer {
     private final Map<Partition, Long> firstOffsets = new HashMap<>();
     private final Map<Partition, GrowingRanges> delivered = new HashMap<>();
     private final Map<Partition, Long> offsetsAwaitingRecords = new HashMap<>();
+
+    /** The offset after the last delivered record of each leader epoch, since the previous flush. */
+    private final Map<Partition, Map<Integer, Long>> epochEnds = new HashMap<>();
 
     WitnessedConsumer(int number, LedgerLines lines, Topics topics) {
         this.number = number;
@@ -87,6 +91,11 @@ final class WitnessedConsumer {
         delivered.computeIfAbsent(partition, this::newRanges).add(startOffset, endOffset);
     }
 
+    void onEpochsDelivered(Partition partition, Map<Integer, Long> endsByEpoch) {
+        Map<Integer, Long> ends = epochEnds.computeIfAbsent(partition, unused -> new TreeMap<>());
+        endsByEpoch.forEach((epoch, end) -> ends.merge(epoch, end, Math::max));
+    }
+
     /** Returns the first fetch offset of each partition that hasn't delivered any records yet. */
     Map<Partition, Long> offsetsAwaitingRecords() {
         return offsetsAwaitingRecords;
@@ -111,12 +120,17 @@ final class WitnessedConsumer {
 
     void flush() {
         delivered.values().forEach(GrowingRanges::flush);
+        epochEnds.forEach((partition, ends) -> ends.forEach((epoch, end) ->
+                lines.write(newLine(partition).with("epoch", epoch).with("before", end))));
+        epochEnds.clear();
+    }
+
+    private EventFields newLine(Partition partition) {
+        return topics.addPartitionFields(new EventFields().with("consumer", number), partition);
     }
 
     private GrowingRanges newRanges(Partition partition) {
-        return new GrowingRanges((startOffset, endOffset) -> {
-            EventFields line = topics.addPartitionFields(new EventFields().with("consumer", number), partition);
-            lines.write(line.with("delivered", List.of(startOffset, endOffset)));
-        });
+        return new GrowingRanges((startOffset, endOffset) ->
+                lines.write(newLine(partition).with("delivered", List.of(startOffset, endOffset))));
     }
 }

@@ -205,6 +205,11 @@ final class WitnessedConsumers {
         }
     }
 
+    /** Records the offset after the last delivered record of each leader epoch. */
+    synchronized void onEpochsDelivered(Client client, Partition partition, Map<Integer, Long> endsByEpoch) {
+        consumer(client).onEpochsDelivered(partition, endsByEpoch);
+    }
+
     synchronized boolean hasDeliveries() {
         return firstDeliveryUs != null;
     }
@@ -233,6 +238,16 @@ final class WitnessedConsumers {
     /** Records the offset that the cluster reported just before the commit. */
     synchronized void onOffsetLookedUp(Commit commit, Partition partition, long offset) {
         group(commit.group).onOffsetLookedUp(partition, offset);
+    }
+
+    synchronized Map<String, Set<Partition>> trackedPartitionsByGroup() {
+        Map<String, Set<Partition>> partitions = new LinkedHashMap<>();
+        groups.forEach((name, group) -> partitions.put(name, group.trackedPartitions()));
+        return partitions;
+    }
+
+    synchronized void onFinalOffset(String group, Partition partition, long offset) {
+        group(group).onFinalOffset(partition, offset);
     }
 
     synchronized void onLookupFailed(Commit commit, Partition partition, String reason) {

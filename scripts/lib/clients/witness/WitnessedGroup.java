@@ -17,7 +17,7 @@ import scripts.lib.core.util.OffsetRanges;
  * ranges that the observed consumers commit.
  *
  * <p>The position also moves when an operator resets the offsets, or when a member that bypasses the proxy commits.
- * Such jumps aren't recorded as committed ranges, because the observed consumers didn't skip those records.
+ * Such jumps are recorded apart from the committed ranges, because nothing shows who received those records.
  *
  * <p>A consumer may commit without ever fetching the group's offset. The proxy therefore looks up the offset before it
  * forwards a commit, unless the position is <i>verified</i>: the coordinator has confirmed it, and no consumer has
@@ -175,8 +175,28 @@ final class WitnessedGroup {
             if (overtakenCommit != null) {
                 writeFailedLookup(partition, overtakenCommit);
             }
+            writeBypassedRange(partition, offset);
             moveTo(partition, offset);
         }
+    }
+
+    /** Records the offset that the group has after its clients have left the proxy. */
+    void onFinalOffset(Partition partition, long offset) {
+        if (!pendingCommits(partition).containsKey(offset)) {
+            writeBypassedRange(partition, offset);
+        }
+    }
+
+    private void writeBypassedRange(Partition partition, long endOffset) {
+        long position = positions.getOrDefault(partition, endOffset);
+        if (position < endOffset) {
+            lines.write(newLine(partition).with("bypassed", List.of(position, endOffset)));
+        }
+    }
+
+    /** Returns the partitions whose position is known, or none if the group hasn't committed through the proxy. */
+    Set<Partition> trackedPartitions() {
+        return committed.isEmpty() ? Set.of() : Set.copyOf(positions.keySet());
     }
 
     /**

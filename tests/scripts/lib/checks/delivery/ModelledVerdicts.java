@@ -66,9 +66,7 @@ public final class ModelledVerdicts {
             if (checker.hasNothingToCheck()) {
                 continue;
             }
-            if (checker.needsLog()) {
-                read(checker, topicsByName);
-            }
+            checker.readLog(check -> read(check, topicsByName));
             summaries.add(summarize(
                     commits.group + " " + checker.topic, wasTopicDeleted(checker, topicsByName), checker.verdict()));
         }

@@ -26,7 +26,11 @@ import org.apache.kafka.common.record.TimestampType;
 /** An immutable in-memory topic that gives a check the same callbacks as a topic on a cluster. */
 public record ModelledTopic(String name, String id, List<Log> logs) implements TopicSource {
     /** The entry at one offset. A null value denotes a transaction marker, which consumers don't receive. */
-    public record Row(long timestamp, String key, String value, boolean isCommitted) {}
+    public record Row(long timestamp, String key, String value, boolean isCommitted, int leaderEpoch) {
+        public Row(long timestamp, String key, String value, boolean isCommitted) {
+            this(timestamp, key, value, isCommitted, 0);
+        }
+    }
 
     /** One partition. The rows begin at offset 0, but those before the log start offset count as deleted. */
     public record Log(int start, List<Row> rows) {}
@@ -110,6 +114,6 @@ public record ModelledTopic(String name, String id, List<Log> logs) implements T
                 row.key == null ? null : row.key.getBytes(StandardCharsets.UTF_8),
                 check.valueOf(ByteBuffer.wrap(row.value.getBytes(StandardCharsets.UTF_8))),
                 new RecordHeaders(),
-                Optional.of(0));
+                Optional.of(row.leaderEpoch));
     }
 }

@@ -37,7 +37,9 @@ final class ScriptedProgram {
     private final WitnessLedger ledger;
     private final FetchTracker fetches;
     private final Map<String, List<Row>> logs = new HashMap<>();
+    private final StubMetadataLookup lookup = new StubMetadataLookup(name -> name, false);
     private int members;
+    private int leaderEpoch;
 
     /** A consumer with its own connection. */
     final class Reader {
@@ -52,9 +54,14 @@ final class ScriptedProgram {
         }
 
         Reader read(int startOffset, int endOffset) {
+            var response = FetchTrackerTest.fetchResponse(0, startOffset, endOffset - startOffset);
+            var records = (MemoryRecords)
+                    response.responses().getFirst().partitions().getFirst().records();
+            records.batches().forEach(batch -> batch.setPartitionLeaderEpoch(leaderEpoch));
+
             connection
                     .onFetch(client, FetchTrackerTest.fetchRequest(0, -1, (long) startOffset))
-                    .onResponse(FetchTrackerTest.fetchResponse(0, startOffset, endOffset - startOffset));
+                    .onResponse(response);
             return this;
         }
 
@@ -74,7 +81,6 @@ final class ScriptedProgram {
     ScriptedProgram(Path directory) throws Exception {
         file = directory.resolve("ledger");
         var common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        var lookup = new StubMetadataLookup(name -> name, false);
         ledger = new WitnessLedger(file, common, lookup, new AtomicLong(START_US)::incrementAndGet);
         fetches = new FetchTracker(ledger.topics, ledger.consumers);
 
@@ -114,6 +120,20 @@ final class ScriptedProgram {
         ledger.recordOutcome(ledger.recordSend(PRODUCER, batch, null), outcome);
     }
 
+    /** Elects a leader that has only the input's first records, and that then appends more. */
+    void electLeader(int keptRecords, int endOffset) {
+        leaderEpoch++;
+        List<Row> rows = new ArrayList<>(logs.get("t").subList(0, keptRecords));
+        while (rows.size() < endOffset) {
+            rows.add(new Row(0, "new", "order", true, leaderEpoch));
+        }
+        logs.put("t", rows);
+    }
+
+    void commitWithoutProxy(long offset) {
+        lookup.offsets = (group, partition) -> offset;
+    }
+
     void exit() throws Exception {
         ledger.close();
     }
@@ -125,11 +145,15 @@ final class ScriptedProgram {
 
     /** Returns the verdict for an output topic, or for a group followed by the input topic. */
     VerdictSummary verdict(String subject) throws Exception {
-        Map<String, ModelledTopic> topics = new HashMap<>();
-        logs.forEach((name, rows) -> topics.put(name, new ModelledTopic(name, name, List.of(new Log(0, rows)))));
-        return ModelledVerdicts.checkAsRelay(file.toFile(), topics).stream()
+        return verdicts().stream()
                 .filter(verdict -> verdict.subject().equals(subject))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    List<VerdictSummary> verdicts() throws Exception {
+        Map<String, ModelledTopic> topics = new HashMap<>();
+        logs.forEach((name, rows) -> topics.put(name, new ModelledTopic(name, name, List.of(new Log(0, rows)))));
+        return ModelledVerdicts.checkAsRelay(file.toFile(), topics);
     }
 }

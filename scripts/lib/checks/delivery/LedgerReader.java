@@ -165,6 +165,14 @@ public final class LedgerReader {
         Producer producer = producers.get(by - 1);
         if (entry.containsKey("end")) {
             producer.end(entry);
+        } else if (producer.ledger.witnessed != null && entry.get("aborted") instanceof List<?> sequences) {
+            int partition = (int) number(entry, "partition");
+            for (Object seq : sequences) {
+                if (!(seq instanceof Integer known) || !producer.ledger.witnessed.abortAttempt(known, partition)) {
+                    damaged++;
+                    return;
+                }
+            }
         } else if (producer.ledger.witnessed != null) {
             Optional<WitnessedLine> line = WitnessedLine.parse(entry);
             line.ifPresent(outcomes -> outcomes.addTo(producer.ledger));

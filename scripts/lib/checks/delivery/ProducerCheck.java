@@ -54,6 +54,9 @@ final class ProducerCheck {
     /** Whether records may be gone because later ones have their keys: keys of ours are never used again. */
     boolean isCompacted;
 
+    /** Whether the record that the reader passed last was acknowledged at its offset. */
+    private boolean isAtAcknowledgedOffset;
+
     private record Copy(int seq, int partition, long offset, DeliveryFindings.Moment at) {}
 
     ProducerCheck(ProducerLedger ledger, DeliveryFindings findings) {
@@ -76,11 +79,13 @@ final class ProducerCheck {
 
     /** The reader passes an offset at which it found this sequence of this producer, or -1 for another record. */
     void passed(int partition, long offset, int seq) {
+        isAtAcknowledgedOffset = false;
         for (var ack = cursor(next, partition); ack.offset() <= offset; ack.advance()) {
             if (ack.offset() < offset) {
                 atGap(partition, ack);
             } else if (ack.seq() == seq) {
                 atOffset.set(seq);
+                isAtAcknowledgedOffset = true;
             } else {
                 atOther(partition, ack);
             }
@@ -111,7 +116,9 @@ final class ProducerCheck {
 
     /** Takes a record of this producer, at an offset that was passed. */
     void record(int seq, int attempt, int partition, long offset) {
-        if (ledger.wroteNothing(seq, attempt)) found(Anomaly.ABORTED_READ, seq, partition, offset);
+        if (ledger.wroteNothing(seq, attempt) || isLateWrite(seq)) {
+            found(Anomaly.ABORTED_READ, seq, partition, offset);
+        }
         if (read.get(seq)) { // A copy has no place in the order.
             if (ledger.mayHaveCopies()) copies.add(new Copy(seq, partition, offset, findings.moment()));
             else found(Anomaly.DUPLICATE, seq, partition, offset);
@@ -122,6 +129,11 @@ final class ProducerCheck {
         if (newest.length <= partition) newest = Arrays.copyOf(newest, partition + 8);
         if (seq < newest[partition]) found(Anomaly.REORDERED, seq, partition, offset);
         newest[partition] = Math.max(newest[partition], seq);
+    }
+
+    /** A write that reaches the broker after its transaction's abort can be committed with the next transaction. */
+    private boolean isLateWrite(int seq) {
+        return ledger.witnessed != null && !isAtAcknowledgedOffset && ledger.witnessed.hasOnlyAbortedAttempts(seq);
     }
 
     boolean isFound(int seq) {

@@ -39,6 +39,9 @@ final class WitnessedRecords {
     /** The records that a broker rejected, by {@link #lookupKey}. They match only if no other equal record does. */
     private final Map<Long, Set<Integer>> rejected = new HashMap<>();
 
+    /** The number of attempts with an unknown outcome for each record, without those whose transaction was aborted. */
+    private final Map<Integer, Integer> openAttempts = new HashMap<>();
+
     /** The records in batches whose producer sequence the client had already used for other records. */
     final BitSet withReusedSequence = new BitSet();
 
@@ -126,6 +129,30 @@ final class WitnessedRecords {
     /** Records that an attempt to write the record had an unknown outcome. Call {@link #add} first. */
     void markIndeterminate(int seq, int partition) {
         addCandidate(indeterminate, seq, partition);
+        openAttempts.merge(seq, 1, Integer::sum);
+    }
+
+    /**
+     * Records that the transaction of an indeterminate attempt was aborted. Returns false if there is no such attempt.
+     */
+    boolean abortAttempt(int seq, int partition) {
+        if (openAttempts.getOrDefault(seq, 0) == 0) {
+            return false;
+        }
+
+        if (openAttempts.merge(seq, -1, Integer::sum) == 0) {
+            indeterminate.computeIfPresent(lookupKey(partition, checksumsBySeq[seq]), (key, candidates) -> {
+                candidates.remove(seq);
+                return candidates.isEmpty() ? null : candidates;
+            });
+        }
+        markRejected(seq, partition);
+        return true;
+    }
+
+    /** Returns true if the record had attempts with an unknown outcome, and all of their transactions were aborted. */
+    boolean hasOnlyAbortedAttempts(int seq) {
+        return openAttempts.getOrDefault(seq, -1) == 0;
     }
 
     /** Records that a client deleted the partition's records before the offset. */

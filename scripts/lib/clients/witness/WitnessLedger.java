@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.cli.OutputQueue;
@@ -197,6 +198,24 @@ public final class WitnessLedger implements Closeable {
             transaction.deferredWrites.add(() -> writeOutcome(sent, transactionalOutcome(transaction, outcome)));
         } else {
             writeOutcome(sent, transactionalOutcome(transaction, outcome));
+        }
+
+        if (transaction != null && outcome.kind() == Kind.INDETERMINATE) {
+            if (transaction.state() == Transaction.State.OPEN) {
+                transaction.deferredWrites.add(() -> writeIfAborted(sent));
+            } else {
+                writeIfAborted(sent);
+            }
+        }
+    }
+
+    /** An unanswered write must stay invisible after an abort, but a late one can join the next transaction. */
+    private void writeIfAborted(InFlightBatch sent) {
+        if (sent.transaction().state() == Transaction.State.ABORTED) {
+            lines.write(new EventFields()
+                    .with("aborted", IntStream.of(sent.sequences()).boxed().toList())
+                    .with("partition", sent.batch().partition())
+                    .with("by", sent.producer().number));
         }
     }
 

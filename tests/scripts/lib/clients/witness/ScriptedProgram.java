@@ -113,11 +113,29 @@ final class ScriptedProgram {
     }
 
     void send(String topic, String key, String value, Outcome outcome) {
+        ledger.recordOutcome(ledger.recordSend(PRODUCER, batch(topic, key, value), null), outcome);
+    }
+
+    private Batch batch(String topic, String key, String value) {
         logs.computeIfAbsent(topic, unused -> new ArrayList<>());
         var record = new SimpleRecord(key.getBytes(UTF_8), value.getBytes(UTF_8));
-        Batch batch = Batch.parse(
+        return Batch.parse(
                 partition(topic).topic(), 0, (short) -1, MemoryRecords.withRecords(Compression.NONE, record));
-        ledger.recordOutcome(ledger.recordSend(PRODUCER, batch, null), outcome);
+    }
+
+    /** Sends one record in a transaction of its own. The caller decides what the log contains. */
+    void transact(String topic, String key, Outcome outcome, Transaction.State end) {
+        InFlightBatch sent = ledger.recordSend(PRODUCER, batch(topic, key, "value"), "app");
+        ledger.recordOutcome(sent, outcome);
+        if (end != Transaction.State.OPEN) {
+            ledger.endTransaction(sent.transaction(), end);
+        }
+    }
+
+    void appendVisible(String topic, String... keys) {
+        for (String key : keys) {
+            logs.get(topic).add(new Row(Long.MAX_VALUE, key, "value", true));
+        }
     }
 
     /** Elects a leader that has only the input's first records, and that then appends more. */

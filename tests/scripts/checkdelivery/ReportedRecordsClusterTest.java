@@ -164,7 +164,8 @@ class ReportedRecordsClusterTest {
     @Test
     void checksLogFileAfterTheRun() throws Exception {
         Path log = Files.writeString(directory.resolve("app.log"), "order a1 stored\norder nowhere stored\n");
-        String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", TestCluster.PATIENT};
+        String since = "--since=1970-01-01T00:00Z";
+        String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", since, TestCluster.PATIENT};
 
         TestCluster.Run run = TestCluster.run(CheckDelivery::run, args).exits(Cli.ANOMALY);
 

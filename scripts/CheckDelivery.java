@@ -110,7 +110,8 @@ public class CheckDelivery implements Callable<Integer> {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description = "With --stored, ignore records whose timestamps are before this time, at which your program"
-                    + " started. An example is 2027-01-05T09:30:00Z.")
+                + " started. An example is 2027-01-05T09:30:00Z. By default, a record that is older than the log file"
+                + " makes the check inconclusive.")
     Instant since;
 
     @Mixin
@@ -175,10 +176,8 @@ public class CheckDelivery implements Callable<Integer> {
         Cli.require(!where.isEmpty(), "--stored needs --topic. Specify the topics that your program wrote to.");
 
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
+        said.intendedTopics = where;
         LogFiles.Origin log = LogFiles.readAll(files(), said);
-        if (since == null) {
-            common.say("If the program has used the same IDs before, pass its start time to --since.");
-        }
         return runAndPrint(() -> List.of(ReportedStoredCheck.runOnLog(
                 ResultWriter.recordingIn(common), said, word.recordId(), where, log, Optional.ofNullable(since))));
     }

@@ -31,9 +31,11 @@
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
 //SOURCES ../lib/checks/delivery/RelayCheck.java
+//SOURCES ../lib/checks/delivery/ReusedOffsets.java
 //SOURCES ../lib/checks/delivery/SharedDeliveries.java
 //SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.cli.OutputQueue;
@@ -198,6 +199,24 @@ public final class WitnessLedger implements Closeable {
         } else {
             writeOutcome(sent, transactionalOutcome(transaction, outcome));
         }
+
+        if (transaction != null && outcome.kind() == Kind.INDETERMINATE) {
+            if (transaction.state() == Transaction.State.OPEN) {
+                transaction.deferredWrites.add(() -> writeIfAborted(sent));
+            } else {
+                writeIfAborted(sent);
+            }
+        }
+    }
+
+    /** An unanswered write must stay invisible after an abort, but a late one can join the next transaction. */
+    private void writeIfAborted(InFlightBatch sent) {
+        if (sent.transaction().state() == Transaction.State.ABORTED) {
+            lines.write(new EventFields()
+                    .with("aborted", IntStream.of(sent.sequences()).boxed().toList())
+                    .with("partition", sent.batch().partition())
+                    .with("by", sent.producer().number));
+        }
     }
 
     private static Outcome transactionalOutcome(Transaction transaction, Outcome acknowledged) {
@@ -345,6 +364,7 @@ public final class WitnessLedger implements Closeable {
     public synchronized void close() throws IOException {
         transactions.allOpen().forEach(this::writeTransaction);
         stalls.finish();
+        new CommitTracker(topics, consumers, transactions, lookup).lookUpFinalOffsets();
 
         // Wait for pending lookups first, so that the remaining lines can include topic IDs.
         lookup.close();

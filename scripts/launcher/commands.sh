@@ -148,7 +148,7 @@ reject_misplaced_arguments() {
   while [[ -z $misplaced && $1 == -?* ]]; do
     case $1 in
       --deps | --repos | --cp | --class-path | -j | --java | -D | -R | --runtime-option | --java-options) shift ;;
-      -c | --code | --files | --manifest) shift ;;
+      -c | --code | --files | --manifest | -C | --compile-option) shift ;;
       --config | --catalog) [[ -f $2 || $2 == https://* ]] && shift || misplaced=$1 ;;
       --deps=* | --repos=* | --cp=* | --class-path=* | --java=* | --runtime-option=* | --java-options=*) ;;
       -[DRC]?* | -j[0-9=]* | --compile-option=* | --debug=* | --jfr=* | --javaagent=* | --main=*) ;;

@@ -210,7 +210,7 @@ final class ConsumerLedger {
     /** When the last ledger's first delivery happened, in epoch microseconds, or -1 if that is unknown. */
     long firstDeliveryMicros = -1;
 
-    private final Set<String> streamsGroups = new TreeSet<>();
+    final Set<String> streamsGroups = new TreeSet<>();
     private final List<GroupCommits> allCommits = new ArrayList<>();
     private final List<EpochEnd> epochEnds = new ArrayList<>();
 

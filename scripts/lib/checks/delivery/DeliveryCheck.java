@@ -90,9 +90,14 @@ public final class DeliveryCheck {
         return verdicts;
     }
 
-    /** Returns an inconclusive verdict if the witness ledgers have traffic that no check covers. */
-    public static Optional<ConsumerVerdict> checkCoverage(CheckContext context, List<File> ledgers) throws IOException {
-        return UncheckedTraffic.verdict(ConsumerLedger.read(ledgers), TopicFilter.ALL)
+    /**
+     * Returns an inconclusive verdict if the witness ledgers have traffic that no check covers.
+     *
+     * @param topic the experiment's topic; the program may read others, such as a lookup table, without committing
+     */
+    public static Optional<ConsumerVerdict> checkCoverage(CheckContext context, List<File> ledgers, String topic)
+            throws IOException {
+        return UncheckedTraffic.verdict(ConsumerLedger.read(ledgers), new TopicFilter(Set.of(topic)))
                 .map(context::conclude);
     }
 

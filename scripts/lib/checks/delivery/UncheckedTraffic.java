@@ -94,13 +94,17 @@ public record UncheckedTraffic(String kind, String subject) {
         return ledger.commits().stream()
                 .filter(commits -> commits.topic.equals(topic) && !commits.confirmed.isEmpty())
                 .anyMatch(commits -> consumer.groups().contains(commits.group)
-                        || (consumer.mayReadFor(commits.group) && !hasOwnReader(ledger, commits)));
+                        || (consumer.mayReadFor(commits.group) && mayHaveNamelessReader(ledger, commits)));
     }
 
-    /** A transactional producer may commit for a consumer that has never named the group. */
-    private static boolean hasOwnReader(ConsumerLedger ledger, ConsumerLedger.GroupCommits commits) {
-        return ledger.consumers.stream()
-                .anyMatch(consumer -> consumer.groups().contains(commits.group)
-                        && consumer.topicsWithDeliveries().contains(commits.topic));
+    /**
+     * A transactional producer may commit for a consumer that has never named the group. Kafka Streams may restore a
+     * table from its input topic with such a consumer.
+     */
+    private static boolean mayHaveNamelessReader(ConsumerLedger ledger, ConsumerLedger.GroupCommits commits) {
+        return ledger.streamsGroups.contains(commits.group)
+                || ledger.consumers.stream()
+                        .noneMatch(consumer -> consumer.groups().contains(commits.group)
+                                && consumer.topicsWithDeliveries().contains(commits.topic));
     }
 }

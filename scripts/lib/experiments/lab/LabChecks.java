@@ -109,7 +109,7 @@ public final class LabChecks {
             CheckContext context = ResultWriter.recordingIn(connection("check-delivery"));
             List<File> ledgers = List.of(file("ledger.jsonl"));
             var readers = new ArrayList<>(DeliveryCheck.checkGroups(context, ledgers));
-            DeliveryCheck.checkCoverage(context, ledgers).ifPresent(readers::add);
+            DeliveryCheck.checkCoverage(context, ledgers, LabProducer.TOPIC).ifPresent(readers::add);
             verdict.readers = readers.isEmpty() ? null : new LabGroupResult(readers);
         }
     }

@@ -122,6 +122,8 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Outcome result, 
         if (proof() == Proof.UNFINISHED) {
             String unseen = isOfProducer ? " (" + MatrixText.count(count(UNSEEN), "unseen record") + ")" : "";
             lines.add("The check is incomplete" + unseen + "." + Cli.printable(MatrixText.details(result.reasons())));
+        } else if (hasFailed() && !result.reasons().isEmpty()) {
+            lines.add("The check failed." + Cli.printable(MatrixText.details(result.reasons())));
         }
         return lines;
     }

@@ -98,21 +98,24 @@ final class MatrixTrial {
                 .check(cluster.connection("check-delivery", findings::add), powerLoss())
                 .get(0);
         verdict.requireNotInterrupted();
-        boolean isKept = cell.isPromised() || cell.isOfOwnProducer();
-        if (isKept && verdict.result() != Result.PASS) keep(load.ledger, verdict.result(), findings);
         MatrixRun run = result(plan, measured, verdict, tookMs());
         if (cluster.word.stored != null) run = withItsWord(run, load.topic, logStart);
-        MatrixRun.Outcome outcome = cell.isOfOwnProducer() ? withOtherTraffic(run.result(), load.ledger) : run.result();
+        MatrixRun.Outcome outcome =
+                cell.isOfOwnProducer() ? withOtherTraffic(run.result(), load, findings) : run.result();
+        if ((cell.isPromised() || cell.isOfOwnProducer()) && outcome.verdict() != Result.PASS) {
+            keep(load.ledger, outcome.verdict(), findings);
+        }
         return new MatrixRun(
                 plan, run.measures(), outcome, load.producer.report().orElse(null));
     }
 
     /** The user's producer may also read records. */
-    private MatrixRun.Outcome withOtherTraffic(MatrixRun.Outcome outcome, Path ledger) throws Exception {
-        CheckContext context = ResultWriter.recordingIn(cluster.connection("check-delivery", event -> {}));
-        List<File> ledgers = List.of(ledger.toFile());
+    private MatrixRun.Outcome withOtherTraffic(
+            MatrixRun.Outcome outcome, MatrixLoad load, List<Map<String, Object>> findings) throws Exception {
+        CheckContext context = ResultWriter.recordingIn(cluster.connection("check-delivery", findings::add));
+        List<File> ledgers = List.of(load.ledger.toFile());
         List<Verdict<?>> verdicts = new ArrayList<>(DeliveryCheck.checkGroups(context, ledgers));
-        DeliveryCheck.checkCoverage(context, ledgers).ifPresent(verdicts::add);
+        DeliveryCheck.checkCoverage(context, ledgers, load.topic).ifPresent(verdicts::add);
 
         List<String> reasons = new ArrayList<>(outcome.reasons());
         for (Verdict<?> verdict : verdicts) {

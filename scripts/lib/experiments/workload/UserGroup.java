@@ -165,7 +165,8 @@ public final class UserGroup {
         }
 
         verdicts.addAll(DeliveryCheck.checkWitnessed(ResultWriter.recordingIn(common), ledgers, powerLoss));
-        DeliveryCheck.checkCoverage(ResultWriter.recordingIn(common), ledgers).ifPresent(verdicts::add);
+        DeliveryCheck.checkCoverage(ResultWriter.recordingIn(common), ledgers, topic)
+                .ifPresent(verdicts::add);
         return verdicts;
     }
 

@@ -26,24 +26,29 @@ import scripts.lib.core.cli.TextFile;
  * @param students the number of marked students
  */
 public record CanvasImport(Path file, String csv, int students) {
-    /** Returns nothing unless the teacher has entered marks in the gradebook. */
+    private record Mark(String value, String submission) {
+        boolean isFor(Grades.Student student) {
+            return student != null && student.checksum().equals(submission);
+        }
+    }
+
+    /** Returns nothing unless the teacher has entered marks for these submissions, and not for another assignment. */
     public static Optional<CanvasImport> of(Grades grades, Path gradebook) throws IOException {
-        Map<String, String> marksById = Files.isRegularFile(gradebook) ? readMarks(gradebook) : Map.of();
-        if (marksById.isEmpty()) {
+        Map<String, Mark> marksById = Files.isRegularFile(gradebook) ? readMarks(gradebook) : Map.of();
+        Map<String, Grades.Student> students = new HashMap<>();
+        grades.students.forEach(student -> students.put(student.submitter().id(), student));
+        if (marksById.entrySet().stream().noneMatch(mark -> mark.getValue().isFor(students.get(mark.getKey())))) {
             return Optional.empty();
         }
-
-        Map<String, String> names = new HashMap<>();
-        grades.students.forEach(student ->
-                names.put(student.submitter().id(), student.submitter().name()));
 
         StringBuilder csv = new StringBuilder(GradeFiles.CANVAS_HEADER + "kraft-lab" + Gradebook.LINE_END);
         marksById.forEach((id, mark) -> {
             Cli.require(
-                    names.containsKey(id),
-                    gradebook + " has a mark for the ID " + Cli.printable(id) + ", which no submission has. Remove"
-                            + " that mark, or choose another file with --csv.");
-            csv.append(Gradebook.asText(names.get(id)) + "," + CSVFormat.DEFAULT.format(id, null, null, null, mark))
+                    mark.isFor(students.get(id)),
+                    gradebook + " has a mark for the ID " + Cli.printable(id) + ", but the marked submission isn't"
+                            + " among these. Remove that mark, or choose another file with --csv.");
+            csv.append(Gradebook.asText(students.get(id).submitter().name()) + ",")
+                    .append(CSVFormat.DEFAULT.format(id, null, null, null, mark.value))
                     .append(Gradebook.LINE_END);
         });
 
@@ -53,7 +58,7 @@ public record CanvasImport(Path file, String csv, int students) {
     }
 
     /** A spreadsheet may have changed the separator, and the encoding of the names, which aren't read. */
-    private static Map<String, String> readMarks(Path gradebook) throws IOException {
+    private static Map<String, Mark> readMarks(Path gradebook) throws IOException {
         String text = TextFile.withoutMarks(new String(Files.readAllBytes(gradebook), StandardCharsets.UTF_8));
         CSVFormat format = CSVFormat.EXCEL
                 .builder()
@@ -62,13 +67,13 @@ public record CanvasImport(Path file, String csv, int students) {
                 .setTrim(true)
                 .get();
 
-        Map<String, String> marksById = new LinkedHashMap<>();
+        Map<String, Mark> marksById = new LinkedHashMap<>();
         try (CSVParser rows = CSVParser.parse(text, format)) {
             for (CSVRecord row : rows) {
                 String id = row.isSet("ID") ? row.get("ID") : "";
                 String mark = row.isSet("Mark") ? row.get("Mark") : "";
                 if (!id.isEmpty() && !mark.isBlank()) {
-                    marksById.put(id, mark);
+                    marksById.put(id, new Mark(mark, row.isSet("Submission") ? row.get("Submission") : ""));
                 }
             }
         } catch (IOException | UncheckedIOException e) {

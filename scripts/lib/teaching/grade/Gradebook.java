@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
@@ -29,6 +30,7 @@ public final class Gradebook {
         ID,
         PARTICIPANT,
         FEEDBACK,
+        SUBMISSION,
         EMPTY
     }
 
@@ -48,12 +50,16 @@ public final class Gradebook {
             new Column("mark", Value.EMPTY),
             new Column("comment", Value.FEEDBACK));
 
-    /** Canvas rejects a file with these columns, so it can't take the empty marks for deleted scores. */
     private static final List<Column> PLAIN_COLUMNS = List.of(
             new Column("Student", Value.NAME),
             new Column("ID", Value.ID),
             new Column("Mark", Value.EMPTY),
             new Column("Feedback", Value.FEEDBACK));
+
+    /** Canvas rejects a file with these columns, so it can't take the empty marks for deleted scores. */
+    private static final List<Column> CANVAS_COLUMNS = Stream.concat(
+                    PLAIN_COLUMNS.stream(), Stream.of(new Column("Submission", Value.SUBMISSION)))
+            .toList();
 
     private final Grades grades;
     private final Messages messages;
@@ -106,7 +112,7 @@ public final class Gradebook {
 
         return switch (courseSystem().get()) {
             case MOODLE -> MOODLE_COLUMNS;
-            case CANVAS -> PLAIN_COLUMNS;
+            case CANVAS -> CANVAS_COLUMNS;
             case ILIAS -> ILIAS_COLUMNS;
         };
     }
@@ -119,6 +125,7 @@ public final class Gradebook {
             case ID -> id;
             case PARTICIPANT -> id.isEmpty() ? "" : "Participant " + id;
             case FEEDBACK -> asText(results.result(student));
+            case SUBMISSION -> student.checksum();
             case EMPTY -> "";
         };
     }

@@ -54,6 +54,14 @@ public final class Grades {
         boolean needsLook() {
             return entries.stream().anyMatch(Entry::needsLook);
         }
+
+        /** Identifies what the student handed in. The first letter keeps a spreadsheet from reading it as a number. */
+        String checksum() {
+            List<String> signatures = entries.stream()
+                    .map(entry -> entry.run().content().signature())
+                    .toList();
+            return "s" + Integer.toHexString(FileSignature.combine(signatures).hashCode());
+        }
     }
 
     /** A run before it has been compared with the others. */

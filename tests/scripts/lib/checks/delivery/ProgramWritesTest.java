@@ -264,4 +264,17 @@ class ProgramWritesTest extends CheckerFixture {
                 commits.stream().map(CommittedOffsets::topic).toList());
         assertEquals(Set.of(), unchecked(lines));
     }
+
+    @Test
+    void onlyKafkaStreamsMayReadItsInputAgainWithoutAGroup() throws Exception {
+        String restorer = CONSUMER.replace("'consumer':1", "'consumer':2");
+        String restored = DELIVERY.replace("'consumer':1", "'consumer':2");
+        String streams = "{'consumer':1,'streams':'g'}";
+
+        assertEquals(Set.of(), unchecked(CONSUMER, IN_GROUP, streams, DELIVERY, COMMIT, restorer, restored));
+        assertEquals(
+                1,
+                unchecked(CONSUMER, IN_GROUP, DELIVERY, COMMIT, restorer, restored)
+                        .size());
+    }
 }

@@ -84,8 +84,12 @@ class CanvasImportTest {
 
     @Test
     void readsTheFileOfAGermanSpreadsheet() throws IOException {
+        String submission = Files.readAllLines(gradebook).get(1).replaceFirst(".*,", "");
         Files.writeString(
-                gradebook, "Student;ID;Mark;Feedback\r\nm\u00fcller;4100;7,5;\"a; b\"\r\nb;4101;;\r\n", ISO_8859_1);
+                gradebook,
+                "Student;ID;Mark;Feedback;Submission\r\nm\u00fcller;4100;7,5;\"a; b\";" + submission
+                        + "\r\nb;4101;;\r\n",
+                ISO_8859_1);
 
         grade().exits(Cli.INCOMPLETE);
 
@@ -94,9 +98,22 @@ class CanvasImportTest {
 
     @Test
     void refusesTheMarksOfAnotherClass() throws IOException {
-        Files.writeString(gradebook, "Student,ID,Mark,Feedback\r\nother,7,10,\r\n");
+        mark(4100, "9");
+        Files.writeString(gradebook, Files.readString(gradebook) + "other,7,10,\r\n");
 
         assertTrue(grade().exits(Cli.USAGE).err().contains("has a mark for the ID 7"));
         assertFalse(Files.exists(forCanvas));
+    }
+
+    @Test
+    void doesNotExportTheMarksOfAnEarlierAssignment() throws IOException {
+        mark(4100, "9");
+        Files.writeString(directory.resolve("studenta_4100_990010_report.pdf"), "The next week's report");
+        grade().exits(Cli.INCOMPLETE);
+
+        String notices = grade().exits(Cli.INCOMPLETE).err();
+
+        assertFalse(Files.exists(forCanvas));
+        assertTrue(notices.contains("wasn't replaced"), notices);
     }
 }

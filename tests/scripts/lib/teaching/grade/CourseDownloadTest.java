@@ -99,7 +99,10 @@ class CourseDownloadTest {
             studenth  4107  -        no run, only text.html
             """, new StudentResults(grades, Grades.messages("en")).format(TERMINAL_COLUMNS));
         assertEquals(
-                List.of("Student,ID,Mark,Feedback", "\"studenta\",4100,,\"fine\""),
+                List.of(
+                        "Student,ID,Mark,Feedback,Submission",
+                        "\"studenta\",4100,,\"fine\","
+                                + grades.students.getFirst().checksum()),
                 csv(grades).subList(0, 2));
         assertTrue(new Gradebook(grades, Grades.messages("en"))
                 .importAdvice()

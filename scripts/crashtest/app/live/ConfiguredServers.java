@@ -80,7 +80,10 @@ final class ConfiguredServers {
         ConfiguredServers found = new ConfiguredServers(settings);
         for (Setting setting : settings.used()) {
             if (!found.isDisabled(setting)) {
-                found.add(found.serversOf(setting), setting.name() + " in " + setting.place());
+                String profile = setting.profiles()
+                        .map(name -> ", for the active profile " + name)
+                        .orElse("");
+                found.add(found.serversOf(setting), setting.name() + " in " + setting.place() + profile);
             }
         }
         for (Setting variable : settings.inherited()) {

@@ -118,7 +118,9 @@ final class ConnectionGuard {
                             .ifPresent(address -> sources.putIfAbsent(address, Cli.printable(source))));
             if (!sources.isEmpty()) {
                 String places = sources.values().stream().distinct().collect(joining(" and "));
-                refuse(subject + " got no records, because its settings (" + places + ") lead to ", sources.keySet());
+                refuse(
+                        subject + " was refused its input, because its settings (" + places + ") lead to ",
+                        sources.keySet());
             }
         }
     }
@@ -278,7 +280,7 @@ final class ConnectionGuard {
         Cli.Exit exit = new Cli.Exit(
                 Cli.REFUSED,
                 beginning + String.join(" and ", addresses) + forwarding + problem
-                        + " If the connection is intended, add " + options + ". A host name works too.");
+                        + " If the connection is intended, add " + options + ".");
 
         refusedAddress = Optional.of(addresses.get(0));
         refusal = Optional.of(exit);

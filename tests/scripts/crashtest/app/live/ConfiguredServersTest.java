@@ -123,6 +123,9 @@ class ConfiguredServersTest {
         write("application-local.yaml", "db.url: redis://localhost");
 
         assertEquals("base:6379", servers("app", Map.of()));
+        assertEquals(
+                List.of("db.url in " + directory.resolve("application-eu.properties") + ", for the active profile eu"),
+                List.copyOf(find("app --spring.profiles.active=eu", Map.of()).values()));
         assertEquals("eu:6379", servers("app", Map.of("SPRING_PROFILES_ACTIVE", "live")));
         assertEquals("localhost:6379", servers("app --spring.profiles.active=eu,local", Map.of("APP_ENV", "eu")));
         assertEquals("eu:6379", servers("mvn -Dspring-boot.run.profiles=local,eu", Map.of()));

@@ -139,9 +139,6 @@ class Bench implements Callable<Integer> {
             description = "Run only these rows of the workloads benchmark, such as tls,small.")
     List<String> workloadNames = new ArrayList<>();
 
-    @Option(names = "--copy", description = "In the workloads benchmark, also run a copy of PerfTest.java.")
-    boolean includesCopy;
-
     @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
     String labOptions;
 
@@ -249,7 +246,7 @@ class Bench implements Callable<Integer> {
             return 2;
         }
 
-        new WorkloadComparison(commands, rounds, includesCopy)
+        new WorkloadComparison(commands, rounds)
                 .compare(Workload.ALL.stream()
                         .filter(workload -> workloadNames.isEmpty() || workloadNames.contains(workload.name()))
                         .toList());
@@ -300,11 +297,6 @@ class Bench implements Callable<Integer> {
                     () -> commands.time(pair.getValue()));
         }
         compare("find-controller", kcat);
-        compare(
-                "find-controller, through the catalog with JBANG_JAVA_OPTIONS",
-                () -> commands.time(catalog.tunedLineFor("find-controller")),
-                "without them",
-                () -> commands.time(catalog.lineFor("find-controller")));
     }
 
     private void compare(String ours, String theirs) throws Exception {
@@ -362,7 +354,10 @@ class Bench implements Callable<Integer> {
     }
 
     private void compare(String a, Run ours, String b, Run theirs) throws Exception {
-        ours.run(); // what is created only once, such as the cached command, is not compared
+        // What is created only once isn't compared. A script's first run may only prepare for its AOT cache.
+        ours.run();
+        ours.run();
+        Commands.awaitCaches();
         theirs.run();
         List<Double> walls = new ArrayList<>(), cpus = new ArrayList<>();
         System.out.printf(

@@ -12,7 +12,7 @@ import scripts.lib.core.cli.Invocation;
 final class CatalogStart {
     /** Like JBang's own start script, this runs JBang and then the command that it prints. */
     private static final String START_SCRIPT = """
-        command=$(JBANG_RUNTIME_SHELL=bash %s $JBANG_JAVA_OPTIONS -classpath %s dev.jbang.Main "$@")
+        command=$(JBANG_RUNTIME_SHELL=bash %s -classpath %s dev.jbang.Main "$@")
         code=$?
         [ $code = 255 ] || exit $code
         eval "exec $command"
@@ -35,11 +35,6 @@ final class CatalogStart {
      */
     String lineFor(String command) {
         return jbang + " --offline " + command.replaceFirst("^\\S+", "$0@kraft-lab");
-    }
-
-    /** Returns the same command with the JVM options that the manual suggests for JBang itself. */
-    String tunedLineFor(String command) {
-        return "JBANG_JAVA_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' " + lineFor(command);
     }
 
     /** The launcher has downloaded JBang's jar unless JBang is installed. */

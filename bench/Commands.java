@@ -42,6 +42,15 @@ class Commands {
         return text;
     }
 
+    /** Waits for the JVMs that create the commands' AOT caches in the background. */
+    static void awaitCaches() throws IOException, InterruptedException {
+        ProcessBuilder search = new ProcessBuilder("pgrep", "-f", "StartCache|AOTClassLinking")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        while (search.start().waitFor() == 0) {
+            Thread.sleep(200);
+        }
+    }
+
     /** Returns true once the class data sharing archive of the broker's classes exists. */
     boolean hasBrokerArchive() {
         return Stream.of(home.resolve("cache").toFile().list()).anyMatch(name -> name.endsWith(".jsa"));

@@ -28,7 +28,7 @@ final class CrashTestCost {
 
     void compare(int rounds) throws Exception {
         new LabTime(commands, "").warmUp();
-        System.out.println("The first run doesn't count, because it may need extra memory to write a CDS archive.");
+        System.out.println("The first run doesn't count, because it starts without an AOT cache.");
         measure(DEFAULT_RATE);
 
         List<Cost> usual = new ArrayList<>();

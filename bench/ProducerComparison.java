@@ -64,8 +64,9 @@ final class ProducerComparison {
     private void compare(String servers, Target target, String baselineName, String baseline) throws Exception {
         String perf = commands.jbang() + " perf" + loads.perfOptions(servers);
 
-        // The first run of a script creates its class data sharing archive.
+        // The first run of a script creates its AOT cache.
         target.send(perf);
+        Commands.awaitCaches();
         loads.interleave("perf", () -> target.send(perf), baselineName, () -> target.send(baseline));
     }
 

@@ -23,9 +23,7 @@ final class WorkloadComparison {
     private enum Tool {
         /** The launcher applies the JVM options in the catalog. */
         CATALOG,
-        APACHE,
-        /** A copy of PerfTest.java runs with the JVM's defaults. */
-        COPY
+        APACHE
     }
 
     /** The 99th percentile is known only at a fixed rate. */
@@ -33,12 +31,10 @@ final class WorkloadComparison {
 
     private final Commands commands;
     private final int rounds;
-    private final boolean includesCopy;
 
-    WorkloadComparison(Commands commands, int rounds, boolean includesCopy) {
+    WorkloadComparison(Commands commands, int rounds) {
         this.commands = commands;
         this.rounds = rounds;
-        this.includesCopy = includesCopy;
     }
 
     void compare(List<Workload> workloads) throws Exception {
@@ -57,11 +53,11 @@ final class WorkloadComparison {
                 ? prepareConsumers(workload, broker, loads)
                 : prepareProducers(workload, broker, loads);
 
-        // This warms the broker up. The first run of a command also builds it, and creates its archive of classes.
+        // This warms the broker up. The first run of a command also builds it, and creates its AOT cache.
         loads.watch(lines.get(Tool.CATALOG));
+        Commands.awaitCaches();
 
         List<Tool> order = new ArrayList<>(lines.keySet());
-        order.removeIf(tool -> tool == Tool.COPY && !includesCopy);
         List<Map<Tool, Run>> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
             Map<Tool, Run> runs = new EnumMap<>(Tool.class);
@@ -76,11 +72,9 @@ final class WorkloadComparison {
 
     private Map<Tool, String> prepareProducers(Workload workload, PlainBroker broker, Loads loads) throws Exception {
         String options = " --topic load" + broker.clientOptions(workload.listener()) + workload.producerOptions();
-        String copy = Commands.java() + " -cp " + commands.classPath("PerfTest") + " scripts.PerfTest";
         return new EnumMap<>(Map.of(
                 Tool.CATALOG, commands.jbang() + " perf" + options,
-                Tool.APACHE, loads.apacheTool("ProducerPerformance") + options,
-                Tool.COPY, copy + options));
+                Tool.APACHE, loads.apacheTool("ProducerPerformance") + options));
     }
 
     private Map<Tool, String> prepareConsumers(Workload workload, PlainBroker broker, Loads loads) throws Exception {

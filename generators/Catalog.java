@@ -1,6 +1,7 @@
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -19,11 +20,18 @@ import scripts.lib.core.cli.Jvm;
 final class Catalog {
     static final Path FILE = Path.of("jbang-catalog.json");
 
-    /** A script that is run by its file name, and not through the catalog, gets at least these options. */
-    static final String CLEAN_STDOUT_DIRECTIVE = "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS);
+    private static final String DIRECTIVE = "//RUNTIME_OPTIONS ";
 
-    private static final Pattern CHOICE =
-            Pattern.compile("( *)\"jvm\": \"([^\"]*)\"(?:,\\s*\"runtime-options\": \\[[^]]*])?");
+    /** A script that is run by its file name, and not through the catalog, gets at least these options. */
+    static final String CLEAN_STDOUT_DIRECTIVE = DIRECTIVE + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS);
+
+    /** JBang expands ${user.home} only in a directive, so an alias merely names its cache in this property. */
+    private static final String CACHE_NAME = "kraft-lab.name";
+
+    private static final int MAX_COLUMNS = 120;
+
+    private static final Pattern CHOICE = Pattern.compile("(?<start>\"(?<name>[\\w-]+)\": \\{[^{]*?\n)(?<indent> *)"
+            + "\"jvm\": \"(?<set>[^\"]*)\"(?:,\\s*\"runtime-options\": \\[[^]]*])?(?:,\\s*\"properties\": \\{[^}]*})?");
 
     /** A collector lets garbage fill the initial heap, which by default grows with the machine. OpenJ9 rejects 0. */
     private static final List<String> SMALL_INITIAL_HEAP = List.of("-XX:InitialRAMPercentage=0.2");
@@ -82,17 +90,49 @@ final class Catalog {
         Matcher choice = CHOICE.matcher(Files.readString(FILE));
         StringBuilder catalog = new StringBuilder();
         while (choice.find()) {
-            List<String> options = SETS.get(choice.group(2));
-            if (options == null) {
-                throw new BadSourceException(FILE + " names the set of JVM options '" + choice.group(2)
-                        + "', which generators/Catalog.java doesn't declare.");
-            }
-
-            String list = join(options, Jvm.CLEAN_STDOUT_OPTIONS).stream()
-                    .collect(Collectors.joining("\", \"", "[\"", "\"]"));
-            choice.appendReplacement(catalog, "$1\"jvm\": \"$2\",\n$1\"runtime-options\": " + list);
+            String list = optionsOf(choice.group("set")).stream().collect(Collectors.joining("\", \"", "[\"", "\"]"));
+            choice.appendReplacement(
+                    catalog,
+                    "${start}${indent}\"jvm\": \"${set}\",\n${indent}\"runtime-options\": " + list
+                            + ",\n${indent}\"properties\": {\"" + CACHE_NAME + "\": \"${name}\"}");
         }
         return choice.appendTail(catalog).toString();
+    }
+
+    private static List<String> optionsOf(String set) throws BadSourceException {
+        if (!SETS.containsKey(set)) {
+            throw new BadSourceException(FILE + " names the set of JVM options '" + set
+                    + "', which generators/Catalog.java doesn't declare.");
+        }
+        return join(SETS.get(set), Jvm.CLEAN_STDOUT_OPTIONS);
+    }
+
+    /** Returns the lines that give a copied script this set of options. */
+    static String directivesFor(String set) throws BadSourceException {
+        List<String> lines = new ArrayList<>();
+        for (String option : optionsOf(set)) {
+            if (lines.isEmpty() || lines.getLast().length() + option.length() >= MAX_COLUMNS) {
+                lines.add(DIRECTIVE + option);
+            } else {
+                lines.add(lines.removeLast() + " " + option);
+            }
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    /**
+     * Returns the lines that let a script start from an AOT cache, which StartCache creates. Unlike -XX:AOTCache, these
+     * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory.
+     *
+     * @param name names the cache if the script isn't run through the catalog
+     */
+    static List<String> cacheDirectives(String name) {
+        String file = "${user.home}/.cache/kraft-lab-aot/${" + CACHE_NAME + ":" + name + "}";
+        return List.of(
+                DIRECTIVE + "\"-Dkraft-lab.cache=" + file + "\"",
+                DIRECTIVE + "-XX:+VerifySharedSpaces",
+                DIRECTIVE + "\"-XX:SharedArchiveFile=" + file + "\"",
+                DIRECTIVE + "\"-XX:DumpLoadedClassList=" + file + ".list\"");
     }
 
     @SafeVarargs

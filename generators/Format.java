@@ -157,7 +157,7 @@ class Format implements Callable<Integer> {
 
     /** Formats and seals the text of a script. */
     private static String finish(StandaloneScript script, String assembled, FormatCache cache) throws Exception {
-        String finished = Seal.apply(format(script.file(), assembled));
+        String finished = Seal.apply(ScriptImports.withBaseModule(format(script.file(), assembled)));
         cache.add(assembled, finished);
         return finished;
     }

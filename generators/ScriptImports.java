@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Merges the imports of a script's sources. It prefers wildcards, so that the reader soon reaches the code. */
@@ -17,11 +18,20 @@ final class ScriptImports {
 
     private static final int MIN_NAMES_FOR_WILDCARD = 3;
 
+    private static final Set<Import> BASE_PACKAGES = Object.class.getModule().getPackages().stream()
+            .filter(Object.class.getModule()::isExported)
+            .map(name -> new Import(false, name, "*"))
+            .collect(Collectors.toSet());
+
     private record Import(boolean isStatic, String owner, String name) {
         static Import of(ImportTree tree) {
             String qualified = tree.getQualifiedIdentifier().toString();
             int dot = qualified.lastIndexOf('.');
             return new Import(tree.isStatic(), qualified.substring(0, dot), qualified.substring(dot + 1));
+        }
+
+        boolean isFromBase() {
+            return BASE_PACKAGES.contains(asWildcard());
         }
 
         Import asWildcard() {
@@ -36,7 +46,7 @@ final class ScriptImports {
     private ScriptImports() {}
 
     /**
-     * Returns the import lines. The formatter later sorts them.
+     * Returns the import lines, except for those that {@link #withBaseModule} covers. The formatter later sorts them.
      *
      * @param usedNames the simple names in the script, which has only some members of the shared classes
      */
@@ -57,12 +67,32 @@ final class ScriptImports {
                                 && namesByWildcard.get(wildcard) >= MIN_NAMES_FOR_WILDCARD))
                 .collect(Collectors.toSet());
 
+        // A wildcard hides the module's class of the same name, and a name may occur twice within the module.
         Set<String> lines = new TreeSet<>();
+        Set<Import> outsideBase =
+                wildcards.stream().filter(Predicate.not(Import::isFromBase)).collect(Collectors.toSet());
         for (Import each : imports) {
+            if (each.isFromBase()) {
+                (each.name.equals("*") ? usedNames : Set.of(each.name))
+                        .stream()
+                                .map(name -> new Import(false, each.owner, name))
+                                .filter(used -> imports.stream()
+                                        .noneMatch(other -> other.name.equals(used.name) && !other.equals(used)))
+                                .filter(used -> isPublicClass(used.owner + "." + used.name))
+                                .filter(used -> isAmbiguous(used, outsideBase) || isAmbiguous(used, BASE_PACKAGES))
+                                .forEach(used -> lines.add(used.line()));
+                continue;
+            }
+
             boolean isCovered = wildcards.contains(each.asWildcard()) && !isAmbiguous(each, wildcards);
             lines.add((isCovered ? each.asWildcard() : each).line());
         }
         return String.join("", lines);
+    }
+
+    /** Call this on a formatted script, because the formatter can't sort the import of a module. */
+    static String withBaseModule(String script) {
+        return script.replaceFirst("(?m)^import ", "import module java.base;\n\nimport ");
     }
 
     private static List<Import> collect(List<JavaSource> sources, Set<String> usedNames) throws BadSourceException {

@@ -237,6 +237,7 @@ final class SourceLists {
 
     private Set<String> linesFor(Path file) throws IOException {
         Set<String> lines = new HashSet<>(Set.of(Catalog.CLEAN_STDOUT_DIRECTIVE));
+        lines.addAll(Catalog.cacheDirectives("script"));
         for (Path source : transitiveDependencies(file)) {
             lines.add(sourceLine(source));
             lines.addAll(resourceLines(source));

@@ -127,17 +127,23 @@ record StandaloneScript(String name, Path directory) {
         header.append("// A contribution belongs in " + directory + ", from which './jbang format' assembles it.\n");
         header.append(Seal.PLACEHOLDER);
         reasonsByDirective.forEach((directive, reason) -> header.append(reason + directive + "\n"));
-        header.append("// These options keep the JVM's own warnings out of the result on stdout.\n");
-        header.append(Catalog.CLEAN_STDOUT_DIRECTIVE + "\n");
-        return header + "//DESCRIPTION " + description() + "\n";
+        Map.Entry<?, ?> alias = findAlias();
+        Map<?, ?> fields = (Map<?, ?>) alias.getValue();
+        header.append(
+                "// These are the options of the catalog's alias. generators/Catalog.java gives their reasons.\n");
+        header.append(Catalog.directivesFor(fields.get("jvm") instanceof String set ? set : "plain"));
+        header.append("// Later runs start from an AOT cache, which the class StartCache creates.\n");
+        Catalog.cacheDirectives((String) alias.getKey()).forEach(line -> header.append(line + "\n"));
+        return header + "//DESCRIPTION " + fields.get("description") + "\n";
     }
 
     /** The first alias of a script is its main name. */
-    private String description() throws IOException {
+    private Map.Entry<?, ?> findAlias() throws IOException {
         var aliases = (Map<?, ?>) JSON.std.mapFrom(Catalog.FILE.toFile()).get("aliases");
-        for (Object alias : aliases.values()) {
-            if (alias instanceof Map<?, ?> fields && file().equals(Path.of((String) fields.get("script-ref")))) {
-                return (String) fields.get("description");
+        for (Map.Entry<?, ?> alias : aliases.entrySet()) {
+            if (alias.getValue() instanceof Map<?, ?> fields
+                    && file().equals(Path.of((String) fields.get("script-ref")))) {
+                return alias;
             }
         }
         throw new BadSourceException("Add an alias for " + file() + " to jbang-catalog.json.");

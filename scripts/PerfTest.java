@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 7788229a
+// The formatter notices an edit by this checksum: e784c263
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -14,11 +14,25 @@
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
-// These options keep the JVM's own warnings out of the result on stdout.
-//RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
+// These are the options of the catalog's alias. generators/Catalog.java gives their reasons.
+//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
+//RUNTIME_OPTIONS -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions
+//RUNTIME_OPTIONS -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0 -XX:InitialRAMPercentage=0.2
+//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g -XX:CompileCommand=quiet
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002
+//RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
+//RUNTIME_OPTIONS -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr
+// Later runs start from an AOT cache, which the class StartCache creates.
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}.list"
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
 
 package scripts;
+
+import module java.base;
 
 import static java.nio.charset.StandardCharsets.*;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -27,30 +41,10 @@ import static java.util.concurrent.TimeUnit.*;
 import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.*;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.*;
-import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Member;
-import java.math.BigDecimal;
-import java.net.*;
-import java.nio.ByteBuffer;
-import java.nio.channels.*;
-import java.nio.charset.Charset;
-import java.nio.file.*;
-import java.time.*;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.util.*;
-import java.util.concurrent.*;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.*;
+import java.net.Proxy;
 import java.util.function.Consumer;
-import java.util.regex.*;
-import java.util.stream.*;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 import org.HdrHistogram.WriterReaderPhaser;
@@ -5894,12 +5888,18 @@ public class PerfTest implements Callable<Integer> {
                         .join();
             });
 
+            // A command may run others, but only the outermost one has loaded all classes.
+            String cache = System.clearProperty("kraft-lab.cache");
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 List<String> typed = InputParser.unprotect(args);
                 expanded = commandLine.isExpandAtFiles() ? expander.expand(typed) : typed;
                 int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
                 output.closeEvents();
+                boolean isHelp = commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested();
+                if (cache != null && !isHelp && code != USAGE && code != UNREACHABLE) {
+                    StartCache.update(cache);
+                }
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -6019,12 +6019,6 @@ public class PerfTest implements Callable<Integer> {
             }
             if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
                 suggestLabAddresses(connection.bootstrapServer);
-            }
-
-            // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
-            String archive = System.getProperty("kl_archive");
-            if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
-                new File(archive + ".few").mkdir();
             }
             return exit.code;
         }
@@ -6889,6 +6883,44 @@ public class PerfTest implements Callable<Integer> {
             } catch (IOException e) {
                 return false;
             }
+        }
+    }
+
+    /**
+     * Turns the classes that a run has listed into an AOT cache. Only a background JVM writes it, so no run can fail.
+     */
+    public static final class StartCache {
+        static void update(String cache) {
+            File list = new File(cache + ".list");
+            List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+            if (System.getProperty("java.vm.info", "").contains("sharing")) {
+                // A directory in its place keeps the JVM from writing the list.
+                if (list.isFile() && list.delete()) list.mkdir();
+            } else if (!list.isFile()) {
+                if (!list.delete() && list.isAbsolute()) list.getParentFile().mkdirs();
+            } else if (options.stream().noneMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) {
+                List<String> command = java(StartCache.class.getName(), cache);
+                options.stream()
+                        .filter(option -> option.matches("-(X(?!X:Dump)|-).*"))
+                        .forEach(command::add);
+                try {
+                    new ProcessBuilder(command)
+                            .redirectOutput(Redirect.DISCARD)
+                            .redirectErrorStream(true)
+                            .start();
+                } catch (IOException e) {
+                    // The next run tries again.
+                }
+            }
+        }
+
+        private static List<String> java(String... arguments) {
+            List<String> command = new ArrayList<>(File.separatorChar == '/' ? List.of("nice", "-n", "19") : List.of());
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            command.addAll(List.of(java, "-cp", System.getProperty("java.class.path")));
+            command.addAll(List.of(arguments));
+            return command;
         }
     }
 

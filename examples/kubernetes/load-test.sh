@@ -114,8 +114,7 @@ kubectl() {
 
 # The image provides Kafka's libraries. The ConfigMap adds perf, two other libraries and the options.
 create_job() {
-  # The image's Java can be as old as 21. JBang would ignore that option if it found a build in its cache.
-  JBANG_CACHE_DIR_JARS=$work/jars "$repository/jbang" export portable --compile-option=--release=21 \
+  "$repository/jbang" export portable \
     --output "$work/perf/perf.jar" "$repository/scripts/PerfTest.java" > "$work/export.log" 2>&1 ||
     die "$EXIT_FAILED" "Cannot build perf: $(cat "$work/export.log")"
   cp "$work"/perf/lib/{picocli,jackson-jr}*.jar "$work/perf"

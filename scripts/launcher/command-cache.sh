@@ -7,7 +7,6 @@
 
 kl_slot=''          # The path of the entry without its checksum. A slot has at most one entry.
 kl_entry=''         # The path of the entry. It is empty if the command can't be cached.
-kl_archive_file=''  # The command's CDS archive. Commands that share an entry still load different classes.
 kl_command=()       # The java command, without the user's arguments.
 kl_inputs=()        # The files that the checksum covers.
 
@@ -56,12 +55,11 @@ locate_cache_entry() {
   } | cksum)
 
   # Each JDK has its own slot, because cron may use another JDK than the shell. Dots separate the parts of the name,
-  # and the JVM splits the path of a CDS archive at colons, so both are replaced.
+  # and the JVM splits the path of an AOT cache at colons, so both are replaced.
   jdk=${jdk%/Contents/Home}
   jdk=${jdk##*/}
   kl_slot=$kl_cache/$kl_build_name.${kl_repo//[\/:.]/_}.on-${jdk//[:.]/_}
   kl_entry=$kl_slot.${checksum// /-}
-  kl_archive_file=$kl_entry${kl_main_class:+.$kl_alias}.jsa
 }
 
 # Adds the files that JBang builds the script from.
@@ -94,7 +92,7 @@ add_library_inputs() {
 # Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.
 load_cached_command() {
   [[ -n $kl_entry && -f $kl_entry && ! -L $kl_entry && -O $kl_entry ]] || return 1
-  local word='' last=0 option=0 up_to_class_path=()
+  local word='' last=0 option=0
 
   kl_command=()
   while IFS= read -r -d '' word; do
@@ -103,25 +101,18 @@ load_cached_command() {
   last=$((${#kl_command[@]} - 1))
   ((last >= 0)) && [[ ${kl_command[last]} == "$kl_entry" ]] || return 1
   unset "kl_command[last]"
-  apply_alias
+
+  # Commands that share an entry still load different classes.
+  if [[ -n $kl_main_class ]] && choose_aot_options "$kl_entry.$kl_alias.aot"; then
+    kl_aot_options+=(-Dkraft-lab.cache="$kl_entry.$kl_alias.aot")
+  fi
+  apply_alias "${kl_aot_options[@]}"
 
   last=${#kl_command[@]}
   while ((option < last)) && [[ ${kl_command[option]} != -classpath ]]; do
-    up_to_class_path+=("${kl_command[option]}")
     ((++option))
   done
-  ((option + 1 < last)) || return 1
-  [[ -e ${kl_command[0]} ]] && all_paths_exist "${kl_command[option + 1]}" || return 1
-
-  # Some releases of bash 3.2, which macOS ships, mangle array slices, so the launcher copies the words one by one.
-  up_to_class_path+=(-classpath "${kl_command[option + 1]}")
-  may_use_archives || return 0
-  if is_archive_intact "$kl_archive_file" "${up_to_class_path[@]}"; then
-    add_cds_options -XX:SharedArchiveFile="$kl_archive_file"
-  else
-    create_archive_on_exit "$@"
-  fi
-  return 0
+  ((option + 1 < last)) && [[ -e ${kl_command[0]} ]] && all_paths_exist "${kl_command[option + 1]}"
 }
 
 # Checks a list of paths that are separated by colons.

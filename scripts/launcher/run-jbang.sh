@@ -7,7 +7,7 @@
 kl_installed=''        # The start script of an installed JBang.
 kl_jar=''              # The jar of the installed JBang, or of the downloaded one.
 kl_jbang_options=()    # The options of JBang's JVM.
-kl_jbang_archive=''    # The CDS archive of JBang's classes, if this run creates it.
+kl_jbang_cache=''      # The AOT cache of JBang's classes, if this run may use one.
 kl_printed_command=''  # The command as JBang printed it.
 kl_unparsed=''         # The part of it that parse_command didn't understand.
 
@@ -103,11 +103,13 @@ run_jbang() {
   kl_exit_code=$?
 
   if ((kl_exit_code == kl_exit_with_command)); then
-    [[ ! -f $kl_jbang_archive.$$ || -z $kl_jbang_archive ]] || mv -f "$kl_jbang_archive.$$" "$kl_jbang_archive"
+    # Resolving one of our commands loads most of JBang's classes.
+    if [[ -n $kl_jbang_cache && -n $kl_alias ]]; then
+      create_aot_cache "$kl_jbang_cache" "${kl_brief_jvm[@]}" -classpath "$kl_jar"
+    fi
     return
   fi
 
-  [[ -z $kl_jbang_archive ]] || rm -f "$kl_jbang_archive.$$"
   [[ -z $kl_printed_command ]] || printf '%s\n' "$kl_printed_command"
   ((kl_exit_code == 0)) || [[ -z $kl_alias ]] || report_unwritable_directory
   ((kl_exit_code == 0)) || [[ -z $kl_unknown_word ]] || has_jbang_command || reject_unknown_command
@@ -115,7 +117,7 @@ run_jbang() {
 }
 
 choose_jbang_options() {
-  local archive='' archive_option=-Xshare:auto
+  local cache=''
 
   # The user's options replace ours, because the two might conflict.
   set -f
@@ -124,22 +126,16 @@ choose_jbang_options() {
   set +f
   ((${#kl_jbang_options[@]} == 0)) || return
 
-  # An installed JBang gets no archive, because it can be upgraded at any time.
-  if [[ -z $kl_installed ]] && may_use_archives; then
-    archive=$(cksum < "$kl_java")
-    archive=$kl_cache/jbang-$kl_version.${archive// /-}.jsa
-    if is_archive_intact "$archive" "$kl_java" -classpath "$kl_jar"; then
-      archive_option=-XX:SharedArchiveFile=$archive
-    elif [[ -n $kl_alias && ! -f $archive ]] && can_create_archive "$kl_java"; then
-      # Resolving one of our commands loads most of JBang's classes.
-      rm -rf "$archive".*
-      kl_jbang_archive=$archive
-      archive_option=-XX:ArchiveClassesAtExit=$archive.$$
-    fi
-  fi
-
   kl_jbang_options=("${kl_brief_jvm[@]}")
-  ! may_use_archives || kl_jbang_options+=("${kl_quiet_cds[@]}" "$archive_option")
+
+  # An installed JBang gets no cache, because it can be upgraded at any time.
+  [[ -z $kl_installed ]] || return
+  cache=$(cat "$kl_java" "$kl_java_release" 2> /dev/null | cksum)
+  cache=$kl_cache/jbang-$kl_version.${cache// /-}.aot
+  if choose_aot_options "$cache"; then
+    kl_jbang_cache=$cache
+    kl_jbang_options+=(-Xlog:disable "${kl_aot_options[@]}")
+  fi
 }
 
 # A JRE can still run a script that was built before. If JBang needs the compiler, its error is replaced with ours.

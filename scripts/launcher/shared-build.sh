@@ -34,14 +34,28 @@ choose_build() {
   fi
 }
 
+# JBang gives a shared build the JVM options of all its scripts, and the cache that they use without the launcher.
+remove_merged_options() {
+  [[ -n $kl_main_class ]] || return 0
+  local word='' words=()
+  for word in "${kl_command[@]}"; do
+    case $word in
+      -XX:+VerifySharedSpaces | -*=*/kraft-lab-aot/*) ;;
+      *) [[ $word == -X* && $kl_catalog == *"\"$word\""* ]] || words+=("$word") ;;
+    esac
+  done
+  kl_command=("${words[@]}")
+}
+
 # If kl_command starts a shared build, gives it the JVM options, the class and the arguments of the user's command.
+# This function's arguments are further JVM options.
 apply_alias() {
   [[ -n $kl_main_class ]] || return 0
   local java=${kl_command[0]} last=$((${#kl_command[@]} - 1))
   unset 'kl_command[0]' "kl_command[last]"
 
   read_list_field runtime-options
-  kl_command=("$java" "${kl_list[@]}" "${kl_command[@]}" "$kl_main_class")
+  kl_command=("$java" "${kl_list[@]}" "$@" "${kl_command[@]}" "$kl_main_class")
   read_list_field arguments
   kl_command+=("${kl_list[@]}")
 }

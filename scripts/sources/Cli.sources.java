@@ -1,4 +1,8 @@
 // Generated for scripts/lib/core/cli/Cli.java by './jbang format'. Do not edit.
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:script}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:script}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:script}"
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ArgumentExpander.java
 //SOURCES ../lib/core/cli/CapturedLog.java
@@ -26,6 +30,7 @@
 //SOURCES ../lib/core/cli/Session.java
 //SOURCES ../lib/core/cli/ShellWords.java
 //SOURCES ../lib/core/cli/StandardStream.java
+//SOURCES ../lib/core/cli/StartCache.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/connection/Clients.java
 //SOURCES ../lib/core/connection/ClusterChoice.java

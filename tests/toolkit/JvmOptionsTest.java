@@ -10,6 +10,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.regex.*;
 import java.util.stream.*;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.internals.*;
 import org.junit.jupiter.api.*;
@@ -197,20 +198,22 @@ class JvmOptionsTest {
         }
     }
 
-    /** The launcher writes such an archive at a step's first run. */
     @ParameterizedTest
-    @ValueSource(strings = {"FindController", "KillNode", "PerfTest"})
-    void theClassesOfAStepCanBeArchived(String step, @TempDir Path folder) throws Exception {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
-        command.addAll(List.of("-XX:ArchiveClassesAtExit=" + folder.resolve("jsa"), "-Xlog:disable"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts." + step, "--help"));
-        ProcessBuilder java =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-        Process process = java.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertTrue(process.waitFor() < 128, said); // a folder among the classes it may refuse, as when tests are run so
+    @CsvSource({
+        "create-topic, CreateTopic",
+        "perf, PerfTest",
+        "find-controller, FindController",
+        "kill-node, KillNode",
+        "watch-isr, WatchIsr",
+        "resilient-producer, ResilientProducer"
+    })
+    void aCopiedScriptHasTheOptionsOfItsAlias(String alias, String script) throws Exception {
+        List<String> own = Files.readAllLines(Repository.ROOT.resolve("scripts/" + script + ".java")).stream()
+                .filter(line -> line.startsWith("//RUNTIME_OPTIONS -X") && !line.contains("VerifySharedSpaces"))
+                .flatMap(line -> Stream.of(line.split(" ")).skip(1))
+                .toList();
+
+        assertEquals(options(alias), own);
     }
 
     /** Collects the script and all sources that it is built from. */

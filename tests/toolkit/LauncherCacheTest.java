@@ -7,9 +7,9 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 import java.util.stream.*;
+import java.util.stream.Stream;
 import java.util.zip.*;
 import org.junit.jupiter.api.*;
-import support.Jdks;
 
 /**
  * Proves how the launcher gets a JBang that the machine lacks, and that a full disk or a half-written file changes no
@@ -292,68 +292,25 @@ class LauncherCacheTest extends LauncherFixture {
     }
 
     @Test
-    void aClassArchiveThatIsCutOffIsNotUsed() throws Exception {
-        String[] light = {link.toString(), "light", "exit", "13"};
-        forget("light");
-        assertEquals(13, run(Map.of(), "", light).code(), "the run that writes the archive");
-        Path archive = Path.of(remembered("light") + ".jsa");
-        byte[] whole = Files.readAllBytes(archive);
-        Files.delete(archive);
-        for (int length : List.of(whole.length, whole.length / 2, whole.length - 4096, whole.length)) {
-            Files.write(archive, Arrays.copyOf(whole, length));
-            Ended e = run(Map.of(), "", light);
-            assertEquals(List.of(13, "", ""), List.of(e.code(), e.out(), e.err()), length + " of " + whole.length);
+    void aDamagedAotCacheOfJBangIsIgnored() throws Exception {
+        awaitCaches();
+        Path aot;
+        try (Stream<Path> files = Files.list(cache)) {
+            aot = files.filter(file -> file.toString().endsWith(".aot"))
+                    .findFirst()
+                    .orElseThrow();
         }
-    }
+        byte[] whole = Files.readAllBytes(aot);
+        byte[] zeroed = whole.clone();
+        Arrays.fill(zeroed, whole.length / 4, whole.length / 2, (byte) 0);
 
-    /** Help takes few of a script's classes. */
-    @Test
-    void theFirstRunThatDoesSomethingLeavesItsClasses() throws Exception {
-        forget("light");
-        run(Map.of(), "", link.toString(), "light", "--help");
-        Path archive = Path.of(remembered("light") + ".jsa");
-        assertFalse(Files.exists(archive), "after --help");
-        assertEquals(
-                13, run(Map.of(), "", link.toString(), "light", "exit", "13").code());
-        assertTrue(Files.exists(archive), "after a run");
-    }
-
-    @Test
-    void aCommandWithBothCompilersGetsAnArchiveToo() throws Exception {
-        forget("load");
-
-        assertEquals(
-                13, run(Map.of(), "", link.toString(), "load", "exit", "13").code());
-
-        assertTrue(Files.exists(Path.of(remembered("load") + ".jsa")));
-    }
-
-    /** As on a wrong option or an address where nobody listens: later runs would be slow with these few classes. */
-    @Test
-    void theNextRunReplacesTheClassesOfOneThatEndedEarly() throws Exception {
-        forget("light");
-        run("light", "early");
-        Path archive = Path.of(remembered("light") + ".jsa"), early = Path.of(archive + ".few");
-        Object left = Files.readAttributes(archive, "unix:ctime"); // a new file may have the same inode
-        assertTrue(Files.isDirectory(early));
-        run("light", "exit", "13");
-        assertNotEquals(left, Files.readAttributes(archive, "unix:ctime"));
-        assertFalse(Files.exists(early));
-    }
-
-    @Test
-    void whatOneLeftThatEndedEarlyGoesInSilenceWithAnEarlierBuild() throws Exception {
-        forget("light");
-        run("light", "early");
-        Path early = Path.of(remembered("light") + ".jsa.few");
-        assertTrue(Files.isDirectory(early));
-        Path script = repo.resolve("scripts/Tiny.java");
-        Files.writeString(script, Files.readString(script) + "// changed\n");
-        String said = run(Map.of(), "", link.toString(), "light", "exit", "13").err();
-        assertEquals(
-                List.of(),
-                said.lines().filter(line -> !line.startsWith("[jbang] ")).toList());
-        assertFalse(Files.exists(early));
+        for (byte[] content : List.of(zeroed, whole)) {
+            Files.delete(aot);
+            Files.write(aot, content);
+            forget();
+            Ended ended = run("tiny", "exit", "13");
+            assertEquals(List.of(13, "", ""), List.of(ended.code(), ended.out(), ended.err()));
+        }
     }
 
     @Test
@@ -368,17 +325,6 @@ class LauncherCacheTest extends LauncherFixture {
         assertEquals(made, Files.readAttributes(entry, "unix:ino"));
         run("more");
         assertTrue(Files.exists(entry), "forgotten for another java");
-    }
-
-    /** Java 25 prints errors about archives that it uses all the same. */
-    @Test
-    void theNewestJavaSaysNothingOfItsClassArchives() throws Exception {
-        Path newest = Jdks.newest();
-        for (int i = 0; i < 3; i++) {
-            Ended e = run(Map.of("JAVA_HOME", newest.toString()), "", link.toString(), "light", "exit", "13");
-            assertEquals(13, e.code(), e.err());
-            assertFalse(e.err().contains("[cds]"), e.err());
-        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.JBangJar;
 import support.Repository;
+import support.TestCluster;
 
 /** Runs a copy of ./jbang through a symbolic link from another folder, in its own environment. */
 abstract class LauncherFixture {
@@ -28,7 +29,6 @@ abstract class LauncherFixture {
                     case "yes" -> { while (!System.out.checkError()) System.out.println("y"); }
                     case "edited" -> System.out.print("no!");
                     case "env" -> System.out.print(System.getenv(args[1]));
-                    case "early" -> new java.io.File(System.getProperty("kl_archive") + ".few").mkdir();
                     default -> System.out.print(String.join("\\0", args));
                 }
             }
@@ -57,6 +57,7 @@ abstract class LauncherFixture {
             "mkdir",
             "mktemp",
             "mv",
+            "nice",
             "perl",
             "printenv",
             "readlink",
@@ -114,9 +115,19 @@ abstract class LauncherFixture {
 
     @AfterAll
     static void removeLinks() throws Exception { // JUnit would warn about each link that leaves the folder it deletes
+        awaitCaches();
         try (Stream<Path> files = Files.walk(temp)) {
             for (Path f : files.filter(Files::isSymbolicLink).toList()) Files.delete(f);
         }
+    }
+
+    /** Waits for the JVMs that create AOT caches in the background. */
+    static void awaitCaches() throws Exception {
+        TestCluster.await(
+                "the AOT caches",
+                () -> ProcessHandle.allProcesses()
+                        .noneMatch(process ->
+                                process.info().commandLine().orElse("").contains(cache.toString())));
     }
 
     /** Returns the pinned JBang from where the launcher or Maven has put it, so that nothing is downloaded. */
@@ -178,7 +189,7 @@ abstract class LauncherFixture {
     /** Returns the file with the remembered command of an alias. */
     static Path remembered(String alias) throws Exception {
         return kept(alias).stream()
-                .filter(file -> !file.toString().contains(".jsa"))
+                .filter(file -> !file.toString().contains(".aot"))
                 .findFirst()
                 .orElseThrow();
     }
@@ -200,7 +211,6 @@ abstract class LauncherFixture {
         executable(Files.createDirectories(home.resolve("bin")).resolve("java"), """
             #!/bin/sh
             case "$*" in
-              *ArchiveClassesAtExit*) echo 'as a small runtime: no base CDS archive is loaded' >&2; exit 1 ;;
               -version) echo 'version "25"' >&2; exit ;;
               *dev.jbang.Main*tiny*) printf "'%s' -classpath '%s' Tiny" "$0" "$0"; exit 255 ;;
               *dev.jbang.Main*) printf "'%s' -classpath '%s' Tiny args 'a b'" "$0" "$0"; exit 255 ;;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Jvm;
@@ -49,7 +50,18 @@ class ScriptHeadersTest {
                         "//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED",
                         "//RUNTIME_OPTIONS --sun-misc-unsafe-memory-access=allow",
                         "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS)),
-                Set.copyOf(directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts")));
+                directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts").stream()
+                        .filter(line -> !line.matches("//RUNTIME_OPTIONS \"?-(XX:|Dkraft-lab\\.cache=).*"))
+                        .collect(Collectors.toSet()));
+
+        // The catalog's options let a JVM ignore the -XX options that it lacks.
+        for (ContractTest.Alias alias : ContractTest.scripts()) {
+            String script = Files.readString(Repository.ROOT.resolve(alias.file()));
+            assertEquals(
+                    script.contains("//RUNTIME_OPTIONS -XX:"),
+                    script.contains("//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions"),
+                    alias.name());
+        }
     }
 
     @Test

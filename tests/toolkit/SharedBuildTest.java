@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import support.JBangJar;
@@ -48,13 +48,46 @@ class SharedBuildTest extends LauncherFixture {
             assertEquals("set [from the alias, , typed]", second.out(), second.err());
             assertEquals(1, second.err().lines().count(), "JBang ran again: " + second.err());
         }
+    }
 
-        try (Stream<Path> files = Files.list(cache)) {
-            assertEquals(
-                    1,
-                    files.filter(file -> file.toString().endsWith(".second.jsa"))
-                            .count());
-        }
+    @Test
+    void aCommandGetsItsOwnOptionsAndCacheInsteadOfThoseOfTheWholeBuild() throws Exception {
+        Path clone = cloneWithTwoCommands("merged options");
+        Files.writeString(clone.resolve("jbang-catalog.json"), """
+            {"aliases": {"first": {"script-ref": "scripts/First.java", "runtime-options": ["-XX:TieredStopAtLevel=1"]},
+                         "second": {"script-ref": "scripts/Second.java", "runtime-options": ["-Xss2m"]}}}
+            """);
+        Files.writeString(clone.resolve("scripts/Second.java"), """
+            package scripts;
+            class Second {
+                public static void main(String... args) {
+                    java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments()
+                            .forEach(System.out::println);
+                }
+            }
+            """);
+        Files.writeString(clone.resolve("scripts/all/StandaloneScripts.java"), """
+            //SOURCES ../Second.java
+            //MAIN scripts.Second
+            //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/first"
+            //RUNTIME_OPTIONS -Dkept=yes
+            class StandaloneScripts {}
+            """);
+
+        String options = run(Map.of(), "", clone + "/jbang", "second").out();
+
+        assertEquals(
+                List.of(
+                        "-Xss2m",
+                        "-XX:+VerifySharedSpaces",
+                        "-XX:SharedArchiveFile=CACHE",
+                        "-XX:DumpLoadedClassList=CACHE.list",
+                        "-Dkraft-lab.cache=CACHE",
+                        "-Dkept=yes"),
+                options.replaceAll(Pattern.quote(cache + "/_standalone.") + ".*[.]second[.]aot", "CACHE")
+                        .lines()
+                        .filter(line -> line.startsWith("-"))
+                        .toList());
     }
 
     @Test

@@ -22,7 +22,7 @@ class SharedClassesTest {
             "ArgumentExpander AwakeClock ClientFile Clients ClusterChoice ClusterNodes ConnectionOptions Contact"
                     + " ControlCharacters Daemons Endpoint EventFile Exit Failures HelpLayout InputParser Invocation"
                     + " KafkaSecrets LabCluster MaskedStream NodeClient NodeView Output PortState Runner SecretValue"
-                    + " Secrets ShellWords StandardStream TerminalWidth TextDecoder";
+                    + " Secrets ShellWords StandardStream StartCache TerminalWidth TextDecoder";
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({

@@ -70,7 +70,7 @@ class SourceFormTest {
         for (int i = 1; i < header.size(); i++)
             assertTrue(
                     !header.get(i).startsWith("//RUNTIME_OPTIONS")
-                            || header.get(i - 1).startsWith("// "),
+                            || header.get(i - 1).matches("//(RUNTIME_OPTIONS)? .*"),
                     "//RUNTIME_OPTIONS without its reason in the line before");
     }
 

@@ -139,6 +139,8 @@ public final class ClassArchive {
         command.addAll(List.of("sh", "-c", CREATE, archive.toString(), "nice", "-n", "19", java()));
         // By G1, the only collector that also archives objects; the serial collector can load them.
         command.addAll(List.of("-Xshare:dump", "-XX:+UseG1GC", "-XX:SharedClassListFile=" + classes));
+        // The archived modules fit only a JVM with the same native access.
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.addAll(
                 List.of("-XX:SharedArchiveFile=" + archive + ".new", "-Xlog:disable", MARK + archive, "@" + classPath));
         Process process = new ProcessBuilder(command)

@@ -210,6 +210,8 @@ record NodeSettings(
                 "-XX:+UseTransparentHugePages",
                 "-XX:+ExitOnOutOfMemoryError", // or it would live on without answering
                 "-XX:-UsePerfData",
+                // The compression codecs load native code, about which the JVM would warn.
+                "--enable-native-access=ALL-UNNAMED",
                 log + "showDateTime=true",
                 log + "dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
                 log + "log.org.apache.kafka.common.config.AbstractConfig=warn"));

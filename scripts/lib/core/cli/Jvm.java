@@ -36,12 +36,14 @@ public final class Jvm {
     private Jvm() {}
 
     /**
-     * Returns the options that let a child JVM with the same class path use this JVM's class data sharing (CDS)
-     * archive. The list is empty if this JVM doesn't use an archive.
+     * Returns the options that let a child JVM with the same class path use this JVM's AOT cache. The cache fits only a
+     * JVM with the same native access. The list is empty if this JVM has no usable cache.
      */
-    public static List<String> sharedArchiveOptions() {
+    public static List<String> cacheOptions() {
+        boolean hasCache = System.getProperty("java.vm.info", "").contains("sharing");
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
+                .filter(option ->
+                        hasCache && option.matches("-XX:(SharedArchiveFile=|.VerifyShared).*|--enable-native.*"))
                 .toList();
     }
 }

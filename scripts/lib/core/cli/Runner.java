@@ -76,12 +76,18 @@ public final class Runner {
             finished.completeOnTimeout(null, timeoutMs, TimeUnit.MILLISECONDS).join();
         });
 
+        // A command may run others, but only the outermost one has loaded all classes.
+        String cache = System.clearProperty("kraft-lab.cache");
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
             List<String> typed = InputParser.unprotect(args);
             expanded = commandLine.isExpandAtFiles() ? expander.expand(typed) : typed;
             int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
             output.closeEvents();
+            boolean isHelp = commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested();
+            if (cache != null && !isHelp && code != USAGE && code != UNREACHABLE) {
+                StartCache.update(cache);
+            }
             if (isLost(out) && code == OK) {
                 throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
             }
@@ -198,12 +204,6 @@ public final class Runner {
         }
         if (exit.code == UNREACHABLE && connection.bootstrapServer.matches("(kafka0\\d:\\d+[, ]*)+")) {
             suggestLabAddresses(connection.bootstrapServer);
-        }
-
-        // The launcher replaces the CDS archive of a run that ended before it had loaded most classes.
-        String archive = System.getProperty("kl_archive");
-        if (archive != null && (exit.code == USAGE || exit.code == UNREACHABLE)) {
-            new File(archive + ".few").mkdir();
         }
         return exit.code;
     }

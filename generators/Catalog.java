@@ -122,7 +122,8 @@ final class Catalog {
 
     /**
      * Returns the lines that let a script start from an AOT cache, which StartCache creates. Unlike -XX:AOTCache, these
-     * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory.
+     * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory. The JVM would warn
+     * whenever it can't write the list.
      *
      * @param name names the cache if the script isn't run through the catalog
      */
@@ -130,7 +131,7 @@ final class Catalog {
         String file = "${user.home}/.cache/kraft-lab-aot/${" + CACHE_NAME + ":" + name + "}";
         return List.of(
                 DIRECTIVE + "\"-Dkraft-lab.cache=" + file + "\"",
-                DIRECTIVE + "-XX:+VerifySharedSpaces",
+                DIRECTIVE + "-XX:+VerifySharedSpaces -XX:-PrintWarnings",
                 DIRECTIVE + "\"-XX:SharedArchiveFile=" + file + "\"",
                 DIRECTIVE + "\"-XX:DumpLoadedClassList=" + file + ".list\"");
     }

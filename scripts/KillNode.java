@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e0b80037
+// The formatter notices an edit by this checksum: ed56285b
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -21,7 +21,7 @@
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
 //RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:kill-node}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings
 //RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:kill-node}"
 //RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:kill-node}.list"
 //DESCRIPTION Kills, stops, pauses or disconnects a node

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e784c263
+// The formatter notices an edit by this checksum: d13152d1
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -25,7 +25,7 @@
 //RUNTIME_OPTIONS -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
 //RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings
 //RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
 //RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}.list"
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test

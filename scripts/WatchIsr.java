@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f9a1f2af
+// The formatter notices an edit by this checksum: 1e2520ec
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -17,7 +17,7 @@
 //RUNTIME_OPTIONS -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
 //RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings
 //RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
 //RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}.list"
 //DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition

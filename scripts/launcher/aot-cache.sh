@@ -16,7 +16,8 @@ may_use_aot_cache() {
 choose_aot_options() {
   kl_aot_options=()
   may_use_aot_cache || return 1
-  kl_aot_options=(-XX:+VerifySharedSpaces -XX:SharedArchiveFile="$1" -XX:DumpLoadedClassList="$1.list")
+  kl_aot_options=(-Xlog:disable -XX:-PrintWarnings -XX:+VerifySharedSpaces)
+  kl_aot_options+=(-XX:SharedArchiveFile="$1" -XX:DumpLoadedClassList="$1.list")
 }
 
 # Usage: create_aot_cache FILE JAVA_OPTION...

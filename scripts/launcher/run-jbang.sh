@@ -134,7 +134,7 @@ choose_jbang_options() {
   cache=$kl_cache/jbang-$kl_version.${cache// /-}.aot
   if choose_aot_options "$cache"; then
     kl_jbang_cache=$cache
-    kl_jbang_options+=(-Xlog:disable "${kl_aot_options[@]}")
+    kl_jbang_options+=("${kl_aot_options[@]}")
   fi
 }
 

@@ -40,7 +40,7 @@ remove_merged_options() {
   local word='' words=()
   for word in "${kl_command[@]}"; do
     case $word in
-      -XX:+VerifySharedSpaces | -*=*/kraft-lab-aot/*) ;;
+      -XX:+VerifySharedSpaces | -XX:-PrintWarnings | -*=*/kraft-lab-aot/*) ;;
       *) [[ $word == -X* && $kl_catalog == *"\"$word\""* ]] || words+=("$word") ;;
     esac
   done

@@ -79,6 +79,8 @@ class SharedBuildTest extends LauncherFixture {
         assertEquals(
                 List.of(
                         "-Xss2m",
+                        "-Xlog:disable",
+                        "-XX:-PrintWarnings",
                         "-XX:+VerifySharedSpaces",
                         "-XX:SharedArchiveFile=CACHE",
                         "-XX:DumpLoadedClassList=CACHE.list",
@@ -126,6 +128,9 @@ class SharedBuildTest extends LauncherFixture {
         Map<?, ?> aliases = (Map<?, ?>) JSON.std.mapFrom(catalog.toFile()).get("aliases");
         for (ContractTest.Alias alias : ContractTest.scripts()) {
             Map<?, ?> fields = (Map<?, ?>) aliases.get(alias.name());
+
+            // The launcher names the AOT cache itself.
+            assertEquals(Map.of("kraft-lab.name", alias.name()), fields.remove("properties"));
             assertTrue(
                     Set.of("script-ref", "description", "group", "jvm", "arguments", "runtime-options")
                             .containsAll(fields.keySet()),
@@ -135,6 +140,8 @@ class SharedBuildTest extends LauncherFixture {
             if (fields.get("runtime-options") instanceof List<?> options) {
                 expected.addAll(options);
             }
+            expected.addAll(List.of("-Xlog:disable", "-XX:-PrintWarnings", "-XX:+VerifySharedSpaces"));
+            expected.addAll(List.of("-XX:SharedArchiveFile=", "-XX:DumpLoadedClassList=.list", "-Dkraft-lab.cache="));
             expected.addAll(List.of(
                     "-classpath",
                     SourceFormTest.steps().contains(alias.file()) ? "/." : "/",
@@ -143,7 +150,8 @@ class SharedBuildTest extends LauncherFixture {
             expected.add("typed");
 
             Ended ended = run(environment, "", clone.resolve("jbang").toString(), alias.name(), "typed");
-            assertEquals(expected, ended.out().lines().toList(), ended.err());
+            String ownCache = Pattern.quote(cache.toString()) + ".*[.]" + alias.name() + "[.]aot";
+            assertEquals(expected, ended.out().replaceAll(ownCache, "").lines().toList(), ended.err());
         }
     }
 

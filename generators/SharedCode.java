@@ -230,9 +230,11 @@ final class SharedCode {
                     && constructor.getBody().getStatements().isEmpty();
         }
 
-        /** Options and overriding methods are used without being named, and both have an annotation. */
+        /** Options and overriding methods have an annotation. Like main, they are used without being named. */
         private boolean isUsed(String memberName, Tree member, ModifiersTree modifiers) {
-            return !modifiers.getAnnotations().isEmpty() || isNamed(memberName, member, modifiers);
+            return !modifiers.getAnnotations().isEmpty()
+                    || memberName.equals("main")
+                    || isNamed(memberName, member, modifiers);
         }
 
         private boolean isNamed(String memberName, Tree member, ModifiersTree modifiers) {

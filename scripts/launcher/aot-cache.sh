@@ -17,7 +17,9 @@ choose_aot_options() {
   kl_aot_options=()
   may_use_aot_cache || return 1
   kl_aot_options=(-Xlog:disable -XX:-PrintWarnings -XX:+VerifySharedSpaces)
-  kl_aot_options+=(-XX:SharedArchiveFile="$1" -XX:DumpLoadedClassList="$1.list")
+  kl_aot_options+=(-XX:SharedArchiveFile="$1")
+  # Our commands notice that their cache is unusable, and then replace it. JBang doesn't.
+  [[ -f $1 && $1 == "$kl_cache"/jbang-* ]] || kl_aot_options+=(-XX:DumpLoadedClassList="$1.list")
 }
 
 # Usage: create_aot_cache FILE JAVA_OPTION...

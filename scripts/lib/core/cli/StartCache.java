@@ -12,25 +12,24 @@ public final class StartCache {
 
     static void update(String cache) {
         File list = new File(cache + ".list");
-        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
         if (System.getProperty("java.vm.info", "").contains("sharing")) {
             // A directory in its place keeps the JVM from writing the list.
             if (list.isFile() && list.delete()) list.mkdir();
-        } else if (!list.isFile()) {
-            if (!list.delete() && list.isAbsolute()) list.getParentFile().mkdirs();
-        } else if (options.stream().noneMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) {
-            List<String> command = java(StartCache.class.getName(), cache);
-            options.stream()
-                    .filter(option -> option.matches("-(X(?!X:Dump)|-).*"))
-                    .forEach(command::add);
-            try {
-                new ProcessBuilder(command)
-                        .redirectOutput(Redirect.DISCARD)
-                        .redirectErrorStream(true)
-                        .start();
-            } catch (IOException e) {
-                // The next run tries again.
-            }
+        } else if (list.isFile()) {
+            createInBackground(cache, ManagementFactory.getRuntimeMXBean().getInputArguments());
+        } else if (!list.delete() && list.isAbsolute()) {
+            list.getParentFile().mkdirs();
+        }
+    }
+
+    private static void createInBackground(String cache, List<String> options) {
+        if (options.stream().anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) return;
+        ProcessBuilder creator = java(StartCache.class.getName(), cache);
+        options.stream().filter(option -> option.matches("-(X(?!X:Dump)|-).*")).forEach(creator.command()::add);
+        try {
+            creator.start();
+        } catch (IOException e) {
+            // The next run tries again.
         }
     }
 
@@ -41,21 +40,19 @@ public final class StartCache {
         try (var lock = new FileOutputStream(args[0] + ".lock")) {
             if (lock.getChannel().tryLock() == null) return;
             Files.move(Path.of(args[0] + ".list"), list, StandardCopyOption.ATOMIC_MOVE);
-            List<String> dump = java("-Xshare:dump", "-XX:+AOTClassLinking", "-XX:SharedClassListFile=" + list);
-            dump.addAll(List.of(args).subList(1, args.length));
-            dump.add("-XX:SharedArchiveFile=" + draft);
-            if (new ProcessBuilder(dump).inheritIO().start().waitFor() == 0) {
-                Files.move(draft, Path.of(args[0]), StandardCopyOption.ATOMIC_MOVE);
-            }
+            ProcessBuilder dump = java(Arrays.copyOfRange(args, 1, args.length));
+            dump.command().addAll(List.of("-Xshare:dump", "-XX:+AOTClassLinking", "-XX:SharedClassListFile=" + list));
+            dump.command().add("-XX:SharedArchiveFile=" + draft);
+            if (dump.start().waitFor() == 0) Files.move(draft, Path.of(args[0]), StandardCopyOption.ATOMIC_MOVE);
             Files.deleteIfExists(draft);
         }
     }
 
-    private static List<String> java(String... arguments) {
+    private static ProcessBuilder java(String... arguments) {
         List<String> command = new ArrayList<>(File.separatorChar == '/' ? List.of("nice", "-n", "19") : List.of());
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         command.addAll(List.of(java, "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(arguments));
-        return command;
+        return new ProcessBuilder(command).redirectOutput(Redirect.DISCARD).redirectErrorStream(true);
     }
 }

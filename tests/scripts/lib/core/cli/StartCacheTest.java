@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import scripts.FindController;
 import support.Repository;
 import support.TestCluster;
 
@@ -206,5 +207,15 @@ class StartCacheTest {
                 .waitFor();
 
         assertEquals(isUsed, Files.exists(cache.getParent()));
+    }
+
+    /** The generator leaves out the members that a script doesn't name. */
+    @Test
+    void aStandaloneScriptCanCreateItsCache() throws Exception {
+        assertEquals(
+                void.class,
+                FindController.StartCache.class
+                        .getMethod("main", String[].class)
+                        .getReturnType());
     }
 }

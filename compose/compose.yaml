@@ -127,7 +127,7 @@ services:
   # Kafka UI polls the cluster every 30 s, and shows the quorum's leader as the controller.
   kafka-ui:
     <<: *ui
-    image: ghcr.io/kafbat/kafka-ui:v1.5.0  # the maintained fork of provectuslabs/kafka-ui
+    image: ghcr.io/kafbat/kafka-ui:v1.5.1  # the maintained fork of provectuslabs/kafka-ui
     container_name: kafka-ui
     ports: ["127.0.0.1:8080:8080"]
     environment:

@@ -18,10 +18,10 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0  # Some tests read earlier releases from the history.
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -38,15 +38,15 @@ jobs:
     runs-on: windows-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
       - run: choco install jbang --yes --no-progress
       - run: jbang catalog add --name kraft-lab jbang-catalog.json
       - run: jbang lab@kraft-lab --timeouts fast --records 100000 --out runs/windows
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: windows-run
@@ -59,8 +59,8 @@ jobs:
     env:
       KRAFT_LAB_TIMEOUTS: fast
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -74,7 +74,7 @@ jobs:
       - name: Show the logs of the containers
         if: failure()
         run: docker compose -f compose/compose.yaml --profile ui logs --tail 200
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: compose-run

@@ -19,7 +19,7 @@ import scripts.lib.core.os.OwnFiles;
  * A PostgreSQL server from Debian's package, which listens on a socket in a temporary directory and on a loopback port.
  */
 public final class Postgres implements AutoCloseable {
-    static final List<String> CLIENT = List.of("org.postgresql:postgresql:42.7.15", "com.zaxxer:HikariCP:5.1.0");
+    static final List<String> CLIENT = List.of("org.postgresql:postgresql:42.7.15", "com.zaxxer:HikariCP:7.1.0");
 
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final String USER = "postgres";

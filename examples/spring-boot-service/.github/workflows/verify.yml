@@ -20,9 +20,9 @@ jobs:
         ports: [5432]
         options: --health-cmd "pg_isready -h 127.0.0.1" --health-interval 2s --health-retries 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       # The cache holds Maven's downloads and kraft-lab.jar. Its key is a hash of pom.xml, which pins the version.
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -33,7 +33,7 @@ jobs:
           PGHOST: 127.0.0.1
           PGPORT: ${{ job.services.postgres.ports['5432'] }}
           PGDATABASE: postgres
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: crash-test

@@ -57,7 +57,7 @@ class ForwardersTest {
         Process process = builder.start();
         processes.add(process);
         return new InetSocketAddress(
-                "127.0.0.1", Integer.parseInt(process.inputReader().readLine()));
+                InetAddress.getLoopbackAddress(), Integer.parseInt(process.inputReader().readLine()));
     }
 
     private static boolean isForwarded(InetSocketAddress address, InetSocketAddress... named) {

@@ -36,10 +36,17 @@ final class DependencyConnection implements Tap {
 
     @Override
     public Action onRequest(ByteBuffer buffer) {
-        String bytes = ISO_8859_1.decode(buffer).toString();
+        String bytes = toText(buffer);
         Action action = onRequest(bytes, calls.onRequest(bytes));
         calls.joinedLabels().forEach(label -> interceptor.onJoined(calls, label));
         return action;
+    }
+
+    /** A charset's decoder would read the native buffer one byte at a time, which is several times slower. */
+    private static String toText(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return new String(bytes, ISO_8859_1);
     }
 
     private Action onRequest(String bytes, Optional<Call> call) {
@@ -107,7 +114,7 @@ final class DependencyConnection implements Tap {
 
     @Override
     public Action onResponse(ByteBuffer buffer) {
-        String bytes = ISO_8859_1.decode(buffer).toString();
+        String bytes = toText(buffer);
         if (refusal.isPresent()) {
             return send(refusal.get().onResponse(bytes));
         }

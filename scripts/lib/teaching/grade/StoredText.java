@@ -91,6 +91,14 @@ final class StoredText {
 
     /** Keeps only letters and digits, because each file format wraps and marks up the same text differently. */
     static String normalize(String text) {
-        return text.replaceAll("[^\\p{L}\\p{N}]+", "");
+        StringBuilder kept = new StringBuilder(text.length());
+        text.codePoints().filter(StoredText::isLetterOrNumber).forEach(kept::appendCodePoint);
+        return kept.toString();
+    }
+
+    private static boolean isLetterOrNumber(int codePoint) {
+        return Character.isLetterOrDigit(codePoint)
+                || Character.getType(codePoint) == Character.LETTER_NUMBER
+                || Character.getType(codePoint) == Character.OTHER_NUMBER;
     }
 }

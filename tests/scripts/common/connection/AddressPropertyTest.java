@@ -1,6 +1,5 @@
 package scripts.common.connection;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,18 +9,31 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
+import support.CommandJvm;
 import support.TestCluster;
 
 /** An address in a client property selects the cluster, so nothing about the cluster in KRAFT_LAB_HOME applies. */
-@Tag("processes")
 class AddressPropertyTest {
     @TempDir
-    Path home;
+    static Path home;
+
+    private static CommandJvm commands;
+
+    @BeforeAll
+    static void startJvm() throws Exception {
+        commands = new CommandJvm(Map.of("KRAFT_LAB_HOME", home.toString()));
+    }
+
+    @AfterAll
+    static void stopJvm() throws Exception {
+        commands.close();
+    }
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -40,12 +52,11 @@ class AddressPropertyTest {
             Files.writeString(labFile, "bootstrap.servers=" + reserve(labPort) + "\nsecurity.protocol=SSL\n");
 
             String line = "--topic t --timeout 1s " + options.replace("ADDRESS", "bootstrap.servers=" + address);
-            TestCluster.Child command = TestCluster.child(
-                    Map.of("KRAFT_LAB_HOME", home.toString()), Class.forName("scripts." + script), line.split(" "));
+            TestCluster.Run run = commands.run(Class.forName("scripts." + script), line.split(" "));
 
-            assertEquals(Cli.UNREACHABLE, command.awaitExit(), command.text());
-            assertTrue(command.text().contains(address), command.text());
-            assertFalse(command.text().contains(labFile.toString()), command.text());
+            String printed = run.exits(Cli.UNREACHABLE).out() + run.err();
+            assertTrue(printed.contains(address), printed);
+            assertFalse(printed.contains(labFile.toString()), printed);
         }
     }
 

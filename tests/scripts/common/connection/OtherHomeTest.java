@@ -5,16 +5,34 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.CreateTopic;
 import scripts.lib.core.cli.Cli;
+import support.CommandJvm;
 import support.PlantedBrokers;
 import support.TestCluster;
 
 /** A home's cluster is stopped, and another cluster has taken its ports. */
 class OtherHomeTest {
+    @TempDir
+    static Path home;
+
+    private static CommandJvm commands;
+
+    @BeforeAll
+    static void startJvm() throws Exception {
+        commands = new CommandJvm(Map.of("KRAFT_LAB_HOME", home.toString()));
+    }
+
+    @AfterAll
+    static void stopJvm() throws Exception {
+        commands.close();
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "another home's,     kraft0000abcdAAAAAAAAA, false, false, 12",
@@ -23,8 +41,7 @@ class OtherHomeTest {
         "from a Compose file, PFPoqNkRTeOLEm98CY2LJA, false, false, 0"
     })
     void onlyAnotherHomesClusterHasToBeNamed(
-            String description, String clusterId, boolean isNamed, boolean hasData, int exitCode, @TempDir Path home)
-            throws Exception {
+            String description, String clusterId, boolean isNamed, boolean hasData, int exitCode) throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             brokers.takesTopics = true;
             brokers.clusterId = clusterId;
@@ -33,9 +50,9 @@ class OtherHomeTest {
             Files.writeString(home.resolve("cluster/client.properties"), "bootstrap.servers=" + brokers.address());
 
             String[] arguments = isNamed ? new String[] {"new", "-b", brokers.address()} : new String[] {"new"};
-            var command = TestCluster.child(Map.of("KRAFT_LAB_HOME", home.toString()), CreateTopic.class, arguments);
+            TestCluster.Run run = commands.run(CreateTopic.class, arguments);
 
-            assertEquals(exitCode, command.awaitExit(), description + ": " + command.text());
+            assertEquals(exitCode, run.code(), description + ": " + run);
             assertEquals(exitCode == Cli.OK, brokers.topics.contains("new"));
         }
     }

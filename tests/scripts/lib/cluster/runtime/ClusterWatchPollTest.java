@@ -14,6 +14,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedBrokers;
+import support.TestCluster;
 
 /** The matrix starts no background watch, so the cluster is polled only during a wait. */
 class ClusterWatchPollTest {
@@ -24,7 +25,10 @@ class ClusterWatchPollTest {
             brokers.isr = List.of(1, 2);
             ClusterWatch watch = new ClusterWatch(impatientCluster(brokers, directory), List.of("t"), snapshot -> {});
 
-            assertThrows(Exit.class, watch::awaitInSync);
+            // On a busy machine, the time can be up before the first response, and the cluster is then unreachable.
+            TestCluster.await(
+                    "a wait that misses its goal",
+                    () -> assertThrows(Exit.class, watch::awaitInSync).code == Cli.MISSED);
 
             assertEquals(3, watch.latest().total().online());
         }

@@ -122,7 +122,7 @@ class SourceForm {
 
     /** Returns the types that the names can mean. An import of a single type hides the packages' types. */
     private Set<String> candidates() {
-        Set<String> candidates = new TreeSet<>(qualifiedNames);
+        Set<String> candidates = new HashSet<>(qualifiedNames);
         Set<String> unresolved = new HashSet<>(names);
         List<String> prefixes = new ArrayList<>(List.of(packageName + "."));
         for (String imported : imports) {
@@ -139,12 +139,13 @@ class SourceForm {
 
     /** Returns each group of names that depend on each other, directly or indirectly, as one sorted string. */
     static List<String> cycles(Map<String, Set<String>> needs) {
-        Map<String, Set<String>> reaches = new TreeMap<>();
+        Map<String, Set<String>> reaches = new HashMap<>();
         needs.keySet().forEach(type -> reaches.put(type, reached(type, needs)));
         Set<String> cycles = new TreeSet<>();
         reaches.forEach((type, reached) -> {
             List<String> cycle = reached.stream()
                     .filter(other -> reaches.get(other).contains(type))
+                    .sorted()
                     .toList();
             if (!cycle.isEmpty()) cycles.add(String.join(" ", cycle));
         });
@@ -152,7 +153,7 @@ class SourceForm {
     }
 
     private static Set<String> reached(String type, Map<String, Set<String>> needs) {
-        Set<String> reached = new TreeSet<>();
+        Set<String> reached = new HashSet<>();
         Deque<String> next = new ArrayDeque<>(needs.get(type));
         while (!next.isEmpty()) {
             String other = next.pop();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,13 +169,18 @@ class StallMeterTest {
             }
             sends.forEach(send -> ack(0, send.sentMs, send.ackMs));
 
+            BitSet waiting = new BitSet();
+            BitSet acknowledged = new BitSet();
+            for (Send send : sends) {
+                waiting.set((int) send.sentMs, (int) send.ackMs);
+                acknowledged.set((int) send.ackMs);
+            }
+
             long longest = 0;
             long current = 0;
-            for (long ms = 0; ms < sends.getLast().ackMs; ms++) {
-                long now = ms;
-                boolean isWaiting = sends.stream().anyMatch(send -> send.sentMs <= now && now < send.ackMs);
-                current = sends.stream().anyMatch(send -> send.ackMs == now) ? 0 : current;
-                current = isWaiting ? current + 1 : 0;
+            for (int ms = 0; ms < sends.getLast().ackMs; ms++) {
+                current = acknowledged.get(ms) ? 0 : current;
+                current = waiting.get(ms) ? current + 1 : 0;
                 longest = Math.max(longest, current);
             }
             assertEquals(longest, meter.longest().get(0).length().toMillis(), "seed " + seed);

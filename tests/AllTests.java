@@ -7,6 +7,8 @@
 //FILES hang-messages.properties=resources/hang-messages.properties
 //FILES junit-platform.properties=resources/junit-platform.properties
 //FILES META-INF/services/org.junit.platform.launcher.LauncherSessionListener=resources/META-INF/services/org.junit.platform.launcher.LauncherSessionListener
+// A JVM links each string concatenation when it first runs it, and most of those in a test run only once.
+//COMPILE_OPTIONS -XDstringConcat=inline
 // The runner mostly waits for its lanes, so the optimizing compiler would only take their CPU time.
 //RUNTIME_OPTIONS -XX:CompilationMode=quick-only
 //DESCRIPTION Runs the tests of kraft-lab

@@ -60,7 +60,6 @@ public class TestCluster {
 
     private static volatile boolean ending;
     private static boolean ours;
-    private static int children;
     private static Map<Integer, Object> checkedPids = Map.of();
     /** With when each began. */
     private static final Map<Process, Long> CHILDREN = new ConcurrentHashMap<>();
@@ -304,7 +303,7 @@ public class TestCluster {
         command.addAll(ChildArchive.java());
         command.add(script.getName());
         command.addAll(List.of(args));
-        Path out = HOME.resolve("child" + ++children + ".out");
+        Path out = Files.createTempFile(HOME, "child", ".out");
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         long began = System.nanoTime();

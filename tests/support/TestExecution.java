@@ -3,10 +3,10 @@ package support;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
@@ -23,10 +23,12 @@ public final class TestExecution implements TestExecutionListener {
     private static final int MAX_STACK_TRACE_LINES = 120;
 
     private final Consumer<TestOutcome> outcomes;
-    private final Map<String, Long> startNanos = new HashMap<>();
+    private final Map<String, Long> startNanos = new ConcurrentHashMap<>();
+    private final String lane;
     private TestPlan plan;
 
-    private TestExecution(Consumer<TestOutcome> outcomes) {
+    private TestExecution(String lane, Consumer<TestOutcome> outcomes) {
+        this.lane = lane;
         this.outcomes = outcomes;
     }
 
@@ -36,8 +38,8 @@ public final class TestExecution implements TestExecutionListener {
 
         ClassQueue classes = options.classes();
         try (LauncherSession session = LauncherFactory.openSession()) {
-            Consumer<List<String>> runClasses = names ->
-                    session.getLauncher().execute(TestSelection.request(options, names), new TestExecution(outcomes));
+            Consumer<List<String>> runClasses = names -> session.getLauncher()
+                    .execute(TestSelection.request(options, names), new TestExecution(options.lane(), outcomes));
             if (options.lane().equals(TestScheduler.SHARED_LANE)) {
                 for (Optional<String> next = classes.take(); next.isPresent(); next = classes.take()) {
                     runClasses.accept(List.of(next.get()));
@@ -71,7 +73,10 @@ public final class TestExecution implements TestExecutionListener {
             case SUCCESSFUL -> report(test, Status.PASSED, test.isTest() ? 1 : 0, "");
             case ABORTED -> report(test, Status.SKIPPED, countTests(test), problem == null ? "" : problem.getMessage());
             case FAILED -> {
-                TestCluster.endChildren(startNanos.get(test.getUniqueId()));
+                // In the lane of the unit tests, a recent child may belong to another class that is still running.
+                if (!lane.equals(TestScheduler.UNIT_LANE)) {
+                    TestCluster.endChildren(startNanos.get(test.getUniqueId()));
+                }
                 report(test, Status.FAILED, 1, stackTrace(problem));
             }
         }

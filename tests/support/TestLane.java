@@ -50,7 +50,7 @@ public class TestLane {
             "lane");
 
     /**
-     * Turns on the optimizing compiler, which costs most tests more CPU time than it saves. The lower limits for
+     * Turns on the optimizing compiler, which pays only in a JVM that computes for minutes. The lower limits for
      * inlining and loops shorten the compilation.
      */
     private static final List<String> OPTIMIZING_COMPILER = List.of(
@@ -62,6 +62,26 @@ public class TestLane {
             "-XX:InlineSmallCode=600",
             "-XX:LoopOptsCount=5",
             "-XX:LoopUnrollLimit=0");
+
+    /**
+     * The unit tests load nearly all of the code, and run most of it only briefly. With the default sizes, the growing
+     * heap, metaspace and code cache would each cause full collections.
+     */
+    private static final List<String> LARGE_PROGRAM = List.of(
+            "-XX:CompileThresholdScaling=2",
+            "-XX:InitialRAMPercentage=6",
+            "-XX:MetaspaceSize=400m",
+            "-XX:ReservedCodeCacheSize=400m");
+
+    /** There are more threads than cores, because many tests wait for a mock or for a child process. */
+    private static final List<String> CONCURRENT_CLASSES = Stream.of(
+                    "enabled=true",
+                    "mode.classes.default=concurrent",
+                    "config.executor-service=worker_thread_pool",
+                    "config.strategy=fixed",
+                    "config.fixed.parallelism=" + (Runtime.getRuntime().availableProcessors() + 3))
+            .map(setting -> "-Djunit.jupiter.execution.parallel." + setting)
+            .toList();
 
     private static final List<TestLane> STARTED = new ArrayList<>();
     /** Whether the tests are being ended, so that no lane starts any more. */
@@ -84,7 +104,7 @@ public class TestLane {
 
     /** Shortens the tag expression of a lane without a cluster. */
     static String displayName(String lane) {
-        return lane.replace(Tags.NO_CLUSTER, "no cluster");
+        return lane.replace(Tags.UNIT, "unit").replace(Tags.NO_CLUSTER, "no cluster");
     }
 
     /** Runs a lane to its end. Lines that the tests print go to {@code output}. */
@@ -132,6 +152,11 @@ public class TestLane {
         if (lane.equals(TestScheduler.SIMULATION_LANE)) {
             command.addAll(OPTIMIZING_COMPILER);
         }
+        if (lane.equals(TestScheduler.UNIT_LANE)) {
+            command.addAll(OPTIMIZING_COMPILER);
+            command.addAll(LARGE_PROGRAM);
+            command.addAll(CONCURRENT_CLASSES);
+        }
         command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
         command.addAll(List.of("AllTests", TestOptions.LANE + lane));
         command.addAll(args);
@@ -143,6 +168,7 @@ public class TestLane {
         builder.environment().putIfAbsent("KRAFT_LAB_LAUNCHER", "./jbang");
         // Other lanes must not mistake the containers of the Docker lane for their own cluster.
         if (Tags.CLUSTER.contains(lane)
+                || lane.equals(TestScheduler.UNIT_LANE)
                 || lane.equals(TestScheduler.SHARED_LANE)
                 || lane.equals(TestScheduler.SIMULATION_LANE)) {
             builder.environment().put("DOCKER_HOST", "unix:///no/engine/in/this/lane");

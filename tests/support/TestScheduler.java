@@ -28,8 +28,12 @@ public final class TestScheduler {
     /** The JVM of this lane computes for minutes, so it uses the optimizing compiler. */
     static final String SIMULATION_LANE = Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
 
+    /** One JVM runs several of these classes at once, so that it loads and compiles their code only once. */
+    public static final String UNIT_LANE = "!" + Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.UNIT;
+
     /** Every worker joins this lane when it has no other work, so that all workers end at about the same time. */
-    static final String SHARED_LANE = "!" + Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
+    static final String SHARED_LANE =
+            "!(" + Tags.UNIT + ") & !" + Tags.SIMULATION + " & !" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER;
 
     /** The lanes in the order in which they start. Long ones come first. */
     public static final List<String> LANES = List.of(
@@ -43,6 +47,7 @@ public final class TestScheduler {
             Tags.DOCKER,
             "shapes",
             Tags.KUBERNETES,
+            UNIT_LANE,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
             SIMULATION_LANE,
             "screen",

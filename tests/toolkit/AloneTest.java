@@ -113,7 +113,7 @@ class AloneTest {
     }
 
     /** Returns the class path that JBang resolves for these {@code //DEPS} lines. */
-    static String classPath(Set<String> dependencies) throws Exception {
+    static synchronized String classPath(Set<String> dependencies) throws Exception {
         if (!CLASS_PATHS.containsKey(dependencies)) {
             Path folder = Files.createTempDirectory(TestCluster.HOME, "dependencies");
             Files.write(folder.resolve("None.java"), dependencies);
@@ -138,7 +138,8 @@ class AloneTest {
     }
 
     static TestCluster.Run run(Path folder, String... command) throws Exception {
-        Path out = TestCluster.HOME.resolve("alone.out"), err = TestCluster.HOME.resolve("alone.err");
+        Path out = Files.createTempFile(TestCluster.HOME, "alone", ".out");
+        Path err = Files.createTempFile(TestCluster.HOME, "alone", ".err");
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectInput(new File("/dev/null"))

@@ -14,17 +14,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
+import support.TestOrder;
 
 /** Enforces the layout that docs/developing.md describes. */
+@Order(TestOrder.LONG)
 class ArchitectureTest {
     private static final Path SCRIPTS = Repository.ROOT.resolve("scripts");
     private static final Path LIB = SCRIPTS.resolve("lib");
@@ -52,6 +56,9 @@ class ArchitectureTest {
 
     /** Group 1 is the full name, and group 2 is its last part. */
     private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?([\\w.]+\\.([\\w*]+));");
+
+    /** Group 1 is a name, and group 2 is a nested type or a constant that follows it, including the dot. */
+    private static final Pattern MEMBER = Pattern.compile("\\b(\\w++)(?=(\\.[A-Z]\\w*))");
 
     @Test
     void everyClassIsInAPackageOfAnArea() throws IOException {
@@ -125,15 +132,16 @@ class ArchitectureTest {
 
     /** Returns the packages that import a matching type, or name it as a member of a class that they import. */
     private static Set<String> importers(String area, String type) throws IOException {
+        Predicate<String> isWanted = Pattern.compile(type).asMatchPredicate();
         Set<String> packages = new TreeSet<>();
         for (Path file : sources(LIB.resolve(area))) {
             String source = Files.readString(file);
+            List<MatchResult> uses = MEMBER.matcher(source).results().toList();
             for (MatchResult imported : IMPORT.matcher(source).results().toList()) {
-                Stream<String> members = Pattern.compile("\\b" + Pattern.quote(imported.group(2)) + "(\\.[A-Z]\\w*)")
-                        .matcher(source)
-                        .results()
-                        .map(member -> imported.group(1) + member.group(1));
-                if (Stream.concat(Stream.of(imported.group(1)), members).anyMatch(name -> name.matches(type))) {
+                Stream<String> members = uses.stream()
+                        .filter(use -> use.group(1).equals(imported.group(2)))
+                        .map(use -> imported.group(1) + use.group(2));
+                if (Stream.concat(Stream.of(imported.group(1)), members).anyMatch(isWanted)) {
                     packages.add(packageOf(file));
                 }
             }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
 import java.util.*;
+import java.util.regex.Pattern;
 import java.util.stream.*;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,29 @@ class LaneTest {
                 "they use TestCluster and hold up the tests on Docker, which need its ports: give the class, or each"
                         + " such test, one of the tags "
                         + TestTier.Tags.CLUSTER);
+    }
+
+    @Test
+    void aUnitTestThatChangesTheWholeJvmIsIsolated() throws Exception {
+        // Every lane starts with the log level 'off', and the logger reads it only once.
+        Pattern change =
+                Pattern.compile("System\\.set(In|Out|Err)\\(|(Locale|TimeZone)\\.setDefault\\(|new PlantedEngine\\("
+                        + "|System\\.setProperty\\((?!LOG_LEVEL|\"org\\.slf4j)");
+        Set<String> classes = new TreeSet<>();
+        for (String method :
+                TestSelection.findMethods(TestOptions.parse(List.of()).inLane(TestScheduler.UNIT_LANE))) {
+            classes.add(method.replaceFirst(".*\\[class:([\\w.]+).*", "$1"));
+        }
+
+        List<String> unmarked = new ArrayList<>();
+        for (String name : classes) {
+            String source = Files.readString(Repository.ROOT.resolve("tests/" + name.replace('.', '/') + ".java"));
+            if (change.matcher(source).find() && !source.contains("@Isolated")) {
+                unmarked.add(name);
+            }
+        }
+        assertFalse(classes.isEmpty());
+        assertEquals(List.of(), unmarked, "These classes would disturb the classes that run beside them.");
     }
 
     @Test

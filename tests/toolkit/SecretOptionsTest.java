@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Model.ArgSpec;
@@ -31,6 +32,7 @@ import support.TestCluster;
  * Passes a password to every option that accepts a property, a URL or a command. The options come from picocli's model,
  * so a new one with free text fails this test until it has a sample or an exemption.
  */
+@Isolated("It replaces System.err.")
 class SecretOptionsTest {
     private static final String PASSWORD = MarkedPassword.VALUE;
     private static final String DEAD_ADDRESS = "localhost:1";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.CreateTopic;
@@ -31,6 +32,7 @@ import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Tests how the scripts treat mistakes and dry runs. The mock brokers start with the topic "t". */
+@Isolated("It replaces System.in.")
 class MistakenCommandTest {
     private PlantedBrokers brokers;
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.KillNode;
@@ -41,6 +42,7 @@ import support.Repository;
 import support.TestCluster;
 
 /** Opens the data that releases have stored. Each release has a directory in tests/released. */
+@Isolated("It replaces System.in.")
 class ReleasedTest {
     @TempDir
     Path temp;

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.CreateTopic;
@@ -21,6 +22,7 @@ import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** The properties that the common block gives to clients. */
+@Isolated("It sets a system property.")
 class ClientPropertiesTest {
     /** probe creates a client for each check, all at once. */
     @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import scripts.KillNode;
 import scripts.Lab;
 import scripts.Nodes;
@@ -23,6 +24,7 @@ import support.TestCluster;
 import support.TestCluster.Run;
 
 /** Checks that --data-dir doesn't lead to Docker. A mock engine reports one stopped container of the lab. */
+@Isolated("It sets a system property.")
 class DataDirectoryAndDockerTest {
     private static final String CONTAINER = """
         {"Id": "one",

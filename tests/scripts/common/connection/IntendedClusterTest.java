@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import support.PlantedBrokers;
 import support.TestCluster;
 
 /** Checks that a command uses the cluster and the settings that the user has named, or says that it doesn't. */
+@Isolated("It sets a system property.")
 class IntendedClusterTest {
     @TempDir
     Path directory;

@@ -7,6 +7,7 @@ import java.util.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.Cluster;
@@ -19,6 +20,7 @@ import toolkit.ContractTest;
  * Proves that each script that changes a cluster names it first when its address comes from KAFKA_BOOTSTRAP, which may
  * have been exported long ago and name production.
  */
+@Isolated("It sets a system property.")
 class NamedClusterTest {
     private static final String VARIABLE = "KAFKA_BOOTSTRAP";
 

@@ -10,14 +10,17 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.io.input.CircularInputStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.PipeLimitStream;
 import scripts.lib.core.events.EventReader;
+import support.TestOrder;
 
 /** Input that never ends is refused, unless it consists of events. */
+@Order(TestOrder.LONG)
 class EndlessInputTest {
     private static InputStream repeat(String text, long times) {
         return new CircularInputStream(text.getBytes(StandardCharsets.UTF_8), times * text.length());

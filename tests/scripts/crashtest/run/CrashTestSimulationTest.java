@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,11 +25,13 @@ import scripts.crashtest.run.Design.Shape;
 import scripts.lib.core.cli.Secrets;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Guarantee;
+import support.TestOrder;
 
 /**
  * Takes random applications through random faults, and compares each verdict with what the application really did.
  * KRAFT_LAB_TRIALS sets the number of seeds.
  */
+@Order(TestOrder.LONG)
 class CrashTestSimulationTest {
     private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "300"));
     private static final long QUICK_SEEDS = 20;

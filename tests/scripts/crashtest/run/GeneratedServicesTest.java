@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,8 +33,10 @@ import scripts.crashtest.run.Blueprint.Operation;
 import scripts.crashtest.story.Mechanism;
 import scripts.crashtest.story.Story;
 import scripts.lib.core.events.Event;
+import support.TestOrder;
 
 /** Crash-tests generated services, and compares all that the result says with the services' own notes. */
+@Order(TestOrder.LONG)
 class GeneratedServicesTest {
     private static final int MAX_SHOWN_FAILURES = 5;
     private static final Pattern NAMED_CALL = Pattern.compile("call (\\d)( got no response)?");

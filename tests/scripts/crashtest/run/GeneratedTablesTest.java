@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import support.TestOrder;
 
 /** Crash-tests generated services that keep one row for each key, and compares the verdicts with their real tables. */
+@Order(TestOrder.LONG)
 class GeneratedTablesTest {
     private static final int MAX_SHOWN_FAILURES = 5;
 

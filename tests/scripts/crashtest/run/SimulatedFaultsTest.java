@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +29,10 @@ import scripts.lib.core.events.Event;
 import scripts.lib.experiments.engine.LabJournal;
 import support.CrashCells;
 import support.Inputs;
+import support.TestOrder;
 
 /** Checks that each family of faults finds the bug that it is aimed at, and lets a correct application pass. */
+@Order(TestOrder.LONG)
 class SimulatedFaultsTest {
     private final Design design = new Design();
 

@@ -15,12 +15,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import support.PlantedEngine;
 
 /** Checks that crash-test accepts the images and containers that docker-java's model rejects. */
+@Isolated("It sets DOCKER_HOST.")
 class ContainerLauncherTest {
     private static final String PORT_RANGE = "{\"Config\": {\"ExposedPorts\": {\"5000-5001/tcp\": {}}}}";
 

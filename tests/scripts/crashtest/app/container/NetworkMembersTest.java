@@ -13,10 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import scripts.lib.core.os.TcpSockets;
 import support.PlantedEngine;
 
 /** Tests which containers may use the proxies. The mock bridge is the loopback network, so its gateway is local. */
+@Isolated("It sets DOCKER_HOST.")
 class NetworkMembersTest {
     private static final String GATEWAY = "127.0.0.1";
     private static final String APP = "127.0.0.2";

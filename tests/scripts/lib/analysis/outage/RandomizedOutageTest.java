@@ -14,14 +14,17 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import scripts.lib.analysis.outage.OutageModel.Step;
+import support.TestOrder;
 import toolkit.EventSchema;
 
 /**
  * Checks the outage analysis against randomly generated runs. If a run fails, the test shrinks it to a minimal set of
  * steps and prints its timeline. Set {@code KRAFT_LAB_TRIALS} to try more seeds.
  */
+@Order(TestOrder.LONG)
 class RandomizedOutageTest {
     private static final int SEED_COUNT = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "400"));
     private static final int INVARIANT_CHECK_INTERVAL = 3;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +32,10 @@ import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Checks the figures, the gate and the report against invented pipelines, from which evidence may be withheld. */
+@Order(TestOrder.LONG)
 class InventedPipelinesTest {
     /** The events round their times to milliseconds. */
     private static final double ROUNDING_SECONDS = 0.01;

@@ -29,6 +29,7 @@ import org.HdrHistogram.HistogramLogWriter;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import scripts.Outages;
 import scripts.Report;
 import scripts.lib.analysis.outage.Outage;
@@ -38,6 +39,7 @@ import support.PlantedRun;
 import support.TestCluster;
 
 /** Tests what report draws of a run and works out from it, and that it agrees with outages. */
+@Isolated("It replaces System.in.")
 public class ReportTest {
     @TempDir
     Path folder;

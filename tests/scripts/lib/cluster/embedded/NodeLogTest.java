@@ -11,11 +11,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import scripts.Cluster;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Tests {@code cluster logs --explain} with a log on stdin. */
+@Isolated("It replaces System.in.")
 class NodeLogTest {
     private static final String FENCING_LINE = "[2026-12-20 10:00:02,123] INFO [QuorumController id=1] Fencing broker 2"
             + " because its session has timed out. (org.apache.kafka.controller.ReplicationControlManager)\r\n";

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,8 +17,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import scripts.lib.cluster.health.SimulatedCluster.State;
 import scripts.lib.cluster.health.SimulatedCluster.View;
 import scripts.lib.core.cli.Cli;
+import support.TestOrder;
 
 /** Compares the answer of health --restart with the simulated effect of the restart, on seeded random clusters. */
+@Order(TestOrder.LONG)
 class RestartModelTest {
     private static final int TRIALS = Integer.parseInt(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "400"));
     private static final int SLOW_TRIALS = 5_000;

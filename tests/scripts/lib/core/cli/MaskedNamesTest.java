@@ -12,12 +12,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import support.TestOrder;
 
 /** Runs a command with and without a password that is a part of the names in its output. */
+@Order(TestOrder.LONG)
 class MaskedNamesTest {
     private static final int SEEDS = 150;
     private static final List<String> WEAK_PASSWORDS = List.of(

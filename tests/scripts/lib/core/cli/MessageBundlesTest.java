@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,8 +28,10 @@ import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.NodeFault;
 import scripts.lib.steps.watchisr.Finding;
 import support.Repository;
+import support.TestOrder;
 
 /** Checks that every message that the code can ask for exists in both languages, with the same placeholders. */
+@Order(TestOrder.LONG)
 class MessageBundlesTest {
     private static final Path SCRIPTS = Repository.ROOT.resolve("scripts");
     private static final Path REPORT_BUNDLE = SCRIPTS.resolve("lib/analysis/report/report-messages");

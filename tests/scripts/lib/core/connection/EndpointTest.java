@@ -15,6 +15,7 @@ import java.util.stream.*;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.FindController;
@@ -25,6 +26,7 @@ import scripts.lib.core.kafka.PortState;
 import support.TestCluster;
 
 /** Proves that addresses are read as Kafka's clients read them, and that one that is dead hides none that lives. */
+@Isolated("It sets a system property.")
 class EndpointTest {
     private static final int HANG_TIMEOUT_MS = 60_000;
     private static final Clients PLAINTEXT = new Clients(new Properties(), Duration.ofMinutes(1), "test");

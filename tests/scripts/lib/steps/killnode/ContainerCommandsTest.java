@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ import support.TestCluster;
 import support.TestCluster.Run;
 
 /** Runs the node commands against a mock engine. Only node 3 has a container, which is called kafka03. */
+@Isolated("It sets DOCKER_HOST.")
 class ContainerCommandsTest {
     private static final String STOPPED = "{'State': {'Running': false}}";
     private static final String RESTARTING = "{'State': {'Running': true, 'Restarting': true}}";

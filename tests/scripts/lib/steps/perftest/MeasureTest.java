@@ -7,6 +7,7 @@ import java.util.*;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.common.errors.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine.TypeConversionException;
 import scripts.KillNode;
 import scripts.PerfTest;
@@ -16,6 +17,7 @@ import support.KnownProducer;
 import support.TestCluster;
 
 /** Tests the percentiles and the durations that perf computes, without a cluster. */
+@Isolated("It changes the default locale.")
 class MeasureTest {
     @Test
     void percentilesAreOfAllRecordsAndLinesHaveThePointInAnyLocale() {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +21,10 @@ import scripts.Grade;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.lab.PlantedSubmission;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Tests how grade reports the conditions of a run: its scenario, its seed and an overloaded machine. */
+@Order(TestOrder.LONG)
 class AssignmentTest {
     @TempDir
     Path directory;

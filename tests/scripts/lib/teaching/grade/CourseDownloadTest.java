@@ -18,12 +18,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.lab.PlantedSubmission;
+import support.TestOrder;
 
 /** Tests that each student in a course system's download gets a row, an ID and the right result. */
+@Order(TestOrder.LONG)
 class CourseDownloadTest {
     private static final byte[] NO_CONTENT = {};
     private static final int TERMINAL_COLUMNS = 100;

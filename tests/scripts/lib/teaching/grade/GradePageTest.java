@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -24,8 +25,10 @@ import scripts.lib.experiments.lab.PlantedSubmission;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 import support.PlantedRun;
 import support.TestCluster;
+import support.TestOrder;
 
 /** Tests the output destinations of the grade report, and its summary of answers. */
+@Order(TestOrder.LONG)
 class GradePageTest {
     private static final String FILE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
 

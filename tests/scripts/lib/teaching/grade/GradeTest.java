@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,10 +32,12 @@ import scripts.lib.core.os.ChecksumFile;
 import scripts.lib.experiments.lab.PlantedSubmission;
 import support.Repository;
 import support.TestCluster;
+import support.TestOrder;
 import toolkit.EventSchema;
 
 /** Grades twenty runs in the directory layout of Moodle, and checks that only the altered runs are reported. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Order(TestOrder.LONG)
 class GradeTest {
     private static final int STUDENTS = 20;
     /** Maps each student with an altered run to text that the remarks about it must contain. */

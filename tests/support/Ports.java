@@ -5,6 +5,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -19,8 +20,8 @@ public final class Ports {
 
     private static final int PORT_COUNT = 2_500;
 
-    /** A JVM keeps only its latest reservations, which are far more than one test needs. */
-    private static final int MAX_RESERVATIONS = 100;
+    /** A JVM keeps only its latest reservations, which are far more than its running tests need. */
+    private static final int MAX_RESERVATIONS = 500;
 
     /** A reservation is a UDP socket with the same port number. Other JVMs see it, but it doesn't affect TCP. */
     private static final Queue<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
@@ -56,7 +57,21 @@ public final class Ports {
         if (RESERVATIONS.size() > MAX_RESERVATIONS) {
             RESERVATIONS.remove().close();
         }
-        return TestCluster.isFree(port);
+        return canListenAt(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    }
+
+    /**
+     * The probe itself must not listen. A process that another thread is starting has a copy of every socket for a
+     * moment, and would keep the port open.
+     */
+    static boolean canListenAt(SocketAddress address) {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(address);
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     /** Returns true if the server reacts to a Kafka request. A TLS listener does so with an alert. */

@@ -23,7 +23,7 @@ public record FinishedLab(TestCluster.Run run, Path out, Path dataDir) {
     /** Returns this JVM's run of the classic lab, and fails unless that run passed. */
     public static synchronized FinishedLab classic() throws IOException {
         if (classic == null) {
-            String options = "--timeouts fast --rate 50 --wait-duration 1s --records " + CLASSIC_RECORDS;
+            String options = "--timeouts fast --rate 20 --wait-duration 1s --records " + CLASSIC_RECORDS;
             classic = run(options.split(" "));
         }
 

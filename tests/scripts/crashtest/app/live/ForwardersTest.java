@@ -57,7 +57,8 @@ class ForwardersTest {
         Process process = builder.start();
         processes.add(process);
         return new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), Integer.parseInt(process.inputReader().readLine()));
+                InetAddress.getLoopbackAddress(),
+                Integer.parseInt(process.inputReader().readLine()));
     }
 
     private static boolean isForwarded(InetSocketAddress address, InetSocketAddress... named) {

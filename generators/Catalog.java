@@ -42,14 +42,19 @@ final class Catalog {
      */
     private static final List<String> LARGE_MAX_HEAP = List.of("-XX:MaxRAMPercentage=65", "-XX:ErgoHeapSizeLimit=31g");
 
-    /** G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. */
+    /**
+     * G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. It is made the default
+     * instead of being selected, because JBANG_JAVA_OPTIONS may select another collector after a copied script's
+     * options. A later JVM may warn about that option.
+     */
     private static final List<String> G1 = List.of(
             Jvm.IGNORE_UNKNOWN_OPTIONS,
             "-XX:-UseSerialGC",
             "-XX:-UseParallelGC",
             "-XX:-UseZGC",
             "-XX:-UseShenandoahGC",
-            "-XX:+UseG1GC",
+            "-XX:-PrintWarnings",
+            "-XX:+AlwaysActAsServerClassMachine",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:G1ExpandByPercentOfAvailable=0",
@@ -131,7 +136,7 @@ final class Catalog {
         String file = "${user.home}/.cache/kraft-lab-aot/${" + CACHE_NAME + ":" + name + "}";
         return List.of(
                 DIRECTIVE + "\"-Dkraft-lab.cache=" + file + "\"",
-                DIRECTIVE + "-XX:+VerifySharedSpaces -XX:-PrintWarnings",
+                DIRECTIVE + "-XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive",
                 DIRECTIVE + "\"-XX:SharedArchiveFile=" + file + "\"",
                 DIRECTIVE + "\"-XX:DumpLoadedClassList=" + file + ".list\"");
     }

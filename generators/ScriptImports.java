@@ -92,7 +92,7 @@ final class ScriptImports {
 
     /** Call this on a formatted script, because the formatter can't sort the import of a module. */
     static String withBaseModule(String script) {
-        return script.replaceFirst("(?m)^import ", "import module java.base;\n\nimport ");
+        return script.replaceFirst("(?m)^package scripts;\n\n", "$0import module java.base;\n\n");
     }
 
     private static List<Import> collect(List<JavaSource> sources, Set<String> usedNames) throws BadSourceException {

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: e0aff109
+// The formatter notices an edit by this checksum: 9e16d5f7
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -16,16 +16,17 @@
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
 // These are the options of the catalog's alias. generators/Catalog.java gives their reasons.
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//RUNTIME_OPTIONS -XX:+UseG1GC -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions
-//RUNTIME_OPTIONS -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0 -XX:InitialRAMPercentage=0.2
-//RUNTIME_OPTIONS -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g -XX:CompileCommand=quiet
+//RUNTIME_OPTIONS -XX:-PrintWarnings -XX:+AlwaysActAsServerClassMachine -XX:+UnlockDiagnosticVMOptions
+//RUNTIME_OPTIONS -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0
+//RUNTIME_OPTIONS -XX:InitialRAMPercentage=0.2 -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g
+//RUNTIME_OPTIONS -XX:CompileCommand=quiet
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
 //RUNTIME_OPTIONS -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
 //RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
 //RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
 //RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}.list"
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
@@ -6892,7 +6893,8 @@ public class PerfTest implements Callable<Integer> {
     public static final class StartCache {
         static void update(String cache) {
             File list = new File(cache + ".list");
-            if (System.getProperty("java.vm.info", "").contains("sharing")) {
+            if (new File(cache).isFile()
+                    && System.getProperty("java.vm.info", "").contains("sharing")) {
                 // A directory in its place keeps the JVM from writing the list.
                 if (list.isFile() && list.delete()) list.mkdir();
             } else if (list.isFile()) {
@@ -6903,10 +6905,11 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private static void createInBackground(String cache, List<String> options) {
-            if (options.stream().anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) return;
+            if (options.stream()
+                    .anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl|Dcom.sun.man).*"))) return;
             ProcessBuilder creator = java(StartCache.class.getName(), cache);
             options.stream()
-                    .filter(option -> option.matches("-(X(?!X:Dump)|-).*"))
+                    .filter(option -> option.matches("-(X(?!X:Dump|log)|-).*"))
                     .forEach(creator.command()::add);
             try {
                 creator.start();

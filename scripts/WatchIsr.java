@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 29a65b73
+// The formatter notices an edit by this checksum: 7dc74eb7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -17,7 +17,7 @@
 //RUNTIME_OPTIONS -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
 //RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
 //RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
 //RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}.list"
 //DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition
@@ -6852,7 +6852,8 @@ public class WatchIsr implements Callable<Integer> {
     public static final class StartCache {
         static void update(String cache) {
             File list = new File(cache + ".list");
-            if (System.getProperty("java.vm.info", "").contains("sharing")) {
+            if (new File(cache).isFile()
+                    && System.getProperty("java.vm.info", "").contains("sharing")) {
                 // A directory in its place keeps the JVM from writing the list.
                 if (list.isFile() && list.delete()) list.mkdir();
             } else if (list.isFile()) {
@@ -6863,10 +6864,11 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         private static void createInBackground(String cache, List<String> options) {
-            if (options.stream().anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) return;
+            if (options.stream()
+                    .anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl|Dcom.sun.man).*"))) return;
             ProcessBuilder creator = java(StartCache.class.getName(), cache);
             options.stream()
-                    .filter(option -> option.matches("-(X(?!X:Dump)|-).*"))
+                    .filter(option -> option.matches("-(X(?!X:Dump|log)|-).*"))
                     .forEach(creator.command()::add);
             try {
                 creator.start();

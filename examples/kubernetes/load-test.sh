@@ -114,7 +114,8 @@ kubectl() {
 
 # The image provides Kafka's libraries. The ConfigMap adds perf, two other libraries and the options.
 create_job() {
-  "$repository/jbang" export portable \
+  # Your JDK may be newer than the image's. JBang would ignore that option if it found a build in its cache.
+  JBANG_CACHE_DIR_JARS=$work/jars "$repository/jbang" export portable --compile-option=--release=25 \
     --output "$work/perf/perf.jar" "$repository/scripts/PerfTest.java" > "$work/export.log" 2>&1 ||
     die "$EXIT_FAILED" "Cannot build perf: $(cat "$work/export.log")"
   cp "$work"/perf/lib/{picocli,jackson-jr}*.jar "$work/perf"

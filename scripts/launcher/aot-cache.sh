@@ -8,7 +8,7 @@ kl_aot_options=()  # The result of choose_aot_options.
 
 # With an agent or with other settings for class sharing, a JVM may refuse to start instead of ignoring a cache.
 may_use_aot_cache() {
-  local conflict='-(javaagent|agent|Xshare|Xbootclasspath|-patch-module)|-XX:[^ ]*(AOT|Archive)'
+  local conflict='-(javaagent|agent|Xshare|Xbootclasspath|-patch-module|Dcom.sun.management)|-XX:[^ ]*(AOT|Archive)'
   [[ ! "$JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS $JBANG_JAVA_OPTIONS" =~ $conflict ]]
 }
 
@@ -17,7 +17,8 @@ choose_aot_options() {
   kl_aot_options=()
   may_use_aot_cache || return 1
   kl_aot_options=(-Xlog:disable -XX:-PrintWarnings -XX:+VerifySharedSpaces)
-  kl_aot_options+=(-XX:SharedArchiveFile="$1")
+  # Naming a missing file would turn off the JDK's own archive too.
+  [[ ! -f $1 ]] || kl_aot_options+=(-XX:SharedArchiveFile="$1")
   # Our commands notice that their cache is unusable, and then replace it. JBang doesn't.
   [[ -f $1 && $1 == "$kl_cache"/jbang-* ]] || kl_aot_options+=(-XX:DumpLoadedClassList="$1.list")
 }

@@ -92,7 +92,7 @@ add_library_inputs() {
 # Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.
 load_cached_command() {
   [[ -n $kl_entry && -f $kl_entry && ! -L $kl_entry && -O $kl_entry ]] || return 1
-  local word='' last=0 option=0
+  local word='' last=0 option=0 cache=$kl_entry.$kl_alias.aot
 
   kl_command=()
   while IFS= read -r -d '' word; do
@@ -103,8 +103,8 @@ load_cached_command() {
   unset "kl_command[last]"
 
   # Commands that share an entry still load different classes.
-  if [[ -n $kl_main_class ]] && choose_aot_options "$kl_entry.$kl_alias.aot"; then
-    kl_aot_options+=(-Dkraft-lab.cache="$kl_entry.$kl_alias.aot")
+  if [[ -n $kl_main_class ]] && choose_aot_options "$cache"; then
+    kl_aot_options+=(-Dkraft-lab.cache="$cache")
   fi
   apply_alias "${kl_aot_options[@]}"
 

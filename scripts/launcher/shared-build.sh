@@ -35,14 +35,16 @@ choose_build() {
 }
 
 # JBang gives a shared build the JVM options of all its scripts, and the cache that they use without the launcher.
+# The user's own options stay.
 remove_merged_options() {
   [[ -n $kl_main_class ]] || return 0
   local word='' words=()
   for word in "${kl_command[@]}"; do
     case $word in
-      -XX:+VerifySharedSpaces | -XX:-PrintWarnings | -*=*/kraft-lab-aot/*) ;;
-      *) [[ $word == -X* && $kl_catalog == *"\"$word\""* ]] || words+=("$word") ;;
+      -XX:+VerifySharedSpaces | -XX:-PrintWarnings | -XX:-AutoCreateSharedArchive | -*=*/kraft-lab-aot/*) continue ;;
+      -X*) [[ $kl_catalog != *"\"$word\""* || " $JBANG_JAVA_OPTIONS " == *" $word "* ]] || continue ;;
     esac
+    words+=("$word")
   done
   kl_command=("${words[@]}")
 }

@@ -216,6 +216,18 @@ class JvmOptionsTest {
         assertEquals(options(alias), own);
     }
 
+    /** JBang puts JBANG_JAVA_OPTIONS after the options in a script's header. */
+    @Test
+    void aCopyOfPerfStartsIfTheUserSelectsAnotherCollector() throws Exception {
+        List<String> options = Stream.concat(
+                        options("perf").stream().map(Object::toString), Stream.of("-XX:+UseSerialGC"))
+                .toList();
+
+        ContractTest.Ended ended = printVersion(Path.of(System.getProperty("java.home")), options, "-Dunused=1");
+
+        assertEquals(0, ended.code(), ended.err());
+    }
+
     /** Collects the script and all sources that it is built from. */
     private static Set<Path> closure(Path script, Set<Path> into) throws IOException {
         if (!into.add(script)) return into;

@@ -55,7 +55,7 @@ class KubernetesExampleTest {
         assertTrue(Files.exists(directory.resolve("perf.jar")), run.toString());
         try (FileSystem jar = FileSystems.newFileSystem(directory.resolve("perf.jar"))) {
             ClassModel perf = ClassFile.of().parse(jar.getPath("scripts/PerfTest.class"));
-            assertEquals(ClassFile.JAVA_21_VERSION, perf.majorVersion());
+            assertEquals(ClassFile.JAVA_25_VERSION, perf.majorVersion());
         }
     }
 

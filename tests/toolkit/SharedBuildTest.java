@@ -54,7 +54,8 @@ class SharedBuildTest extends LauncherFixture {
     void aCommandGetsItsOwnOptionsAndCacheInsteadOfThoseOfTheWholeBuild() throws Exception {
         Path clone = cloneWithTwoCommands("merged options");
         Files.writeString(clone.resolve("jbang-catalog.json"), """
-            {"aliases": {"first": {"script-ref": "scripts/First.java", "runtime-options": ["-XX:TieredStopAtLevel=1"]},
+            {"aliases": {"first": {"script-ref": "scripts/First.java", "runtime-options": ["-XX:CICompilerCount=3"]},
+             "third": {"script-ref": "scripts/First.java", "runtime-options": ["-Xss3m"]},
                          "second": {"script-ref": "scripts/Second.java", "runtime-options": ["-Xss2m"]}}}
             """);
         Files.writeString(clone.resolve("scripts/Second.java"), """
@@ -69,12 +70,13 @@ class SharedBuildTest extends LauncherFixture {
         Files.writeString(clone.resolve("scripts/all/StandaloneScripts.java"), """
             //SOURCES ../Second.java
             //MAIN scripts.Second
-            //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/first"
+            //RUNTIME_OPTIONS -XX:CICompilerCount=3 "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/first"
             //RUNTIME_OPTIONS -Dkept=yes
             class StandaloneScripts {}
             """);
 
-        String options = run(Map.of(), "", clone + "/jbang", "second").out();
+        String options = run(Map.of("JBANG_JAVA_OPTIONS", "-Xss3m"), "", clone + "/jbang", "second")
+                .out();
 
         assertEquals(
                 List.of(
@@ -82,10 +84,10 @@ class SharedBuildTest extends LauncherFixture {
                         "-Xlog:disable",
                         "-XX:-PrintWarnings",
                         "-XX:+VerifySharedSpaces",
-                        "-XX:SharedArchiveFile=CACHE",
                         "-XX:DumpLoadedClassList=CACHE.list",
                         "-Dkraft-lab.cache=CACHE",
-                        "-Dkept=yes"),
+                        "-Dkept=yes",
+                        "-Xss3m"),
                 options.replaceAll(Pattern.quote(cache + "/_standalone.") + ".*[.]second[.]aot", "CACHE")
                         .lines()
                         .filter(line -> line.startsWith("-"))
@@ -141,7 +143,7 @@ class SharedBuildTest extends LauncherFixture {
                 expected.addAll(options);
             }
             expected.addAll(List.of("-Xlog:disable", "-XX:-PrintWarnings", "-XX:+VerifySharedSpaces"));
-            expected.addAll(List.of("-XX:SharedArchiveFile=", "-XX:DumpLoadedClassList=.list", "-Dkraft-lab.cache="));
+            expected.addAll(List.of("-XX:DumpLoadedClassList=.list", "-Dkraft-lab.cache="));
             expected.addAll(List.of(
                     "-classpath",
                     SourceFormTest.steps().contains(alias.file()) ? "/." : "/",

@@ -12,7 +12,7 @@ public final class StartCache {
 
     static void update(String cache) {
         File list = new File(cache + ".list");
-        if (System.getProperty("java.vm.info", "").contains("sharing")) {
+        if (new File(cache).isFile() && System.getProperty("java.vm.info", "").contains("sharing")) {
             // A directory in its place keeps the JVM from writing the list.
             if (list.isFile() && list.delete()) list.mkdir();
         } else if (list.isFile()) {
@@ -23,9 +23,12 @@ public final class StartCache {
     }
 
     private static void createInBackground(String cache, List<String> options) {
-        if (options.stream().anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl).*"))) return;
+        if (options.stream().anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl|Dcom.sun.man).*")))
+            return;
         ProcessBuilder creator = java(StartCache.class.getName(), cache);
-        options.stream().filter(option -> option.matches("-(X(?!X:Dump)|-).*")).forEach(creator.command()::add);
+        options.stream()
+                .filter(option -> option.matches("-(X(?!X:Dump|log)|-).*"))
+                .forEach(creator.command()::add);
         try {
             creator.start();
         } catch (IOException e) {

@@ -171,6 +171,7 @@ class StartCacheTest {
 
         run("-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=127.0.0.1:0");
         run("-Xshare:off");
+        run("-Dcom.sun.management.jmxremote.local.only=true");
 
         assertFalse(Files.exists(cache));
     }

@@ -49,10 +49,6 @@ final class Catalog {
      */
     private static final List<String> G1 = List.of(
             Jvm.IGNORE_UNKNOWN_OPTIONS,
-            "-XX:-UseSerialGC",
-            "-XX:-UseParallelGC",
-            "-XX:-UseZGC",
-            "-XX:-UseShenandoahGC",
             "-XX:-PrintWarnings",
             "-XX:+AlwaysActAsServerClassMachine",
             "-XX:+UnlockDiagnosticVMOptions",

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f1aeb636
+// The formatter notices an edit by this checksum: 48e475df
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -14,11 +14,10 @@
 // Compression uses native code, which makes newer JVMs print a warning without this option.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 // These are the options of the catalog's alias. generators/Catalog.java gives their reasons.
-//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC -XX:-UseShenandoahGC
-//RUNTIME_OPTIONS -XX:-PrintWarnings -XX:+AlwaysActAsServerClassMachine -XX:+UnlockDiagnosticVMOptions
-//RUNTIME_OPTIONS -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0
-//RUNTIME_OPTIONS -XX:InitialRAMPercentage=0.2 -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g
-//RUNTIME_OPTIONS -XX:CompileCommand=quiet
+//RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:+AlwaysActAsServerClassMachine
+//RUNTIME_OPTIONS -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0
+//RUNTIME_OPTIONS -XX:MaxTenuringThreshold=0 -XX:InitialRAMPercentage=0.2 -XX:MaxRAMPercentage=65
+//RUNTIME_OPTIONS -XX:ErgoHeapSizeLimit=31g -XX:CompileCommand=quiet
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002

@@ -41,8 +41,7 @@ spec:
 
               # The shell runs a trap during 'wait', but not during a foreground command.
               # The JVM options are those of perf in jbang-catalog.json, which keep the heap small.
-              java -XX:+IgnoreUnrecognizedVMOptions -XX:-UseSerialGC -XX:-UseParallelGC -XX:-UseZGC \
-                -XX:-UseShenandoahGC -XX:-PrintWarnings -XX:+AlwaysActAsServerClassMachine \
+              java -XX:+IgnoreUnrecognizedVMOptions -XX:-PrintWarnings -XX:+AlwaysActAsServerClassMachine \
                 -XX:+UnlockDiagnosticVMOptions -XX:+UnlockExperimentalVMOptions \
                 -XX:G1ExpandByPercentOfAvailable=0 -XX:MaxTenuringThreshold=0 -XX:InitialRAMPercentage=0.2 \
                 -XX:MaxRAMPercentage=65 -XX:ErgoHeapSizeLimit=31g -XX:CompileCommand=quiet \

@@ -51,7 +51,7 @@ class LauncherTrustTest extends LauncherFixture {
     private static Set<String> assigned(String code) {
         Set<String> names = new TreeSet<>();
         for (String line : code.lines().toList()) {
-            Matcher m = ASSIGNED.matcher(line.replaceAll("-D\\w[\\w.]*=|-XX:\\w+=|-Xlog:\\w+=|--?\\w[\\w-]*=", ""));
+            Matcher m = ASSIGNED.matcher(line.replaceAll("-D\\w[\\w.-]*=|-XX:\\w+=|-Xlog:\\w+=|--?\\w[\\w-]*=", ""));
             while (m.find())
                 names.add(Stream.of(m.group(1), m.group(2), m.group(3))
                         .filter(Objects::nonNull)

@@ -91,6 +91,7 @@ class SharedBuildTest extends LauncherFixture {
                 options.replaceAll(Pattern.quote(cache + "/_standalone.") + ".*[.]second[.]aot", "CACHE")
                         .lines()
                         .filter(line -> line.startsWith("-"))
+                        .distinct()
                         .toList());
     }
 

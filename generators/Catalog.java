@@ -43,9 +43,10 @@ final class Catalog {
     private static final List<String> LARGE_MAX_HEAP = List.of("-XX:MaxRAMPercentage=65", "-XX:ErgoHeapSizeLimit=31g");
 
     /**
-     * G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. It is made the default
-     * instead of being selected, because JBANG_JAVA_OPTIONS may select another collector after a copied script's
-     * options. A later JVM may warn about that option.
+     * G1's pauses are short, so they don't distort a latency. It grows the heap in small steps. A JVM doesn't start
+     * with
+     * two collectors, and the user may select one. AlwaysActAsServerClassMachine therefore only makes G1 the default.
+     * Warnings are off in case a later JVM deprecates that option.
      */
     private static final List<String> G1 = List.of(
             Jvm.IGNORE_UNKNOWN_OPTIONS,
@@ -123,8 +124,8 @@ final class Catalog {
 
     /**
      * Returns the lines that let a script start from an AOT cache, which StartCache creates. Unlike -XX:AOTCache, these
-     * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory. The JVM would warn
-     * whenever it can't write the list.
+     * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory. Warnings are off,
+     * because the JVM prints one whenever it can't write its list of classes.
      *
      * @param name names the cache if the script isn't run through the catalog
      */

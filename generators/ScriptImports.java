@@ -67,27 +67,32 @@ final class ScriptImports {
                                 && namesByWildcard.get(wildcard) >= MIN_NAMES_FOR_WILDCARD))
                 .collect(Collectors.toSet());
 
-        // A wildcard hides the module's class of the same name, and a name may occur twice within the module.
         Set<String> lines = new TreeSet<>();
         Set<Import> outsideBase =
                 wildcards.stream().filter(Predicate.not(Import::isFromBase)).collect(Collectors.toSet());
         for (Import each : imports) {
             if (each.isFromBase()) {
-                (each.name.equals("*") ? usedNames : Set.of(each.name))
-                        .stream()
-                                .map(name -> new Import(false, each.owner, name))
-                                .filter(used -> imports.stream()
-                                        .noneMatch(other -> other.name.equals(used.name) && !other.equals(used)))
-                                .filter(used -> isPublicClass(used.owner + "." + used.name))
-                                .filter(used -> isAmbiguous(used, outsideBase) || isAmbiguous(used, BASE_PACKAGES))
-                                .forEach(used -> lines.add(used.line()));
-                continue;
+                for (String name : each.name.equals("*") ? usedNames : Set.of(each.name)) {
+                    Import type = new Import(false, each.owner, name);
+                    if (needsOwnLine(type, imports, outsideBase)) {
+                        lines.add(type.line());
+                    }
+                }
+            } else {
+                boolean isCovered = wildcards.contains(each.asWildcard()) && !isAmbiguous(each, wildcards);
+                lines.add((isCovered ? each.asWildcard() : each).line());
             }
-
-            boolean isCovered = wildcards.contains(each.asWildcard()) && !isAmbiguous(each, wildcards);
-            lines.add((isCovered ? each.asWildcard() : each).line());
         }
         return String.join("", lines);
+    }
+
+    /** The module's import isn't enough if a wildcard or another of its packages has a class with the same name. */
+    private static boolean needsOwnLine(Import type, List<Import> imports, Set<Import> outsideBase) {
+        boolean meansOtherType =
+                imports.stream().anyMatch(other -> other.name.equals(type.name) && !other.equals(type));
+        return !meansOtherType
+                && isPublicClass(type.owner + "." + type.name)
+                && (isAmbiguous(type, outsideBase) || isAmbiguous(type, BASE_PACKAGES));
     }
 
     /** Call this on a formatted script, because the formatter can't sort the import of a module. */

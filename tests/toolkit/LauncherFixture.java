@@ -39,7 +39,6 @@ abstract class LauncherFixture {
          "crash-test": {"script-ref": "scripts/Tiny.java"},
          "lab": {"script-ref": "scripts/Tiny.java", "arguments": ["args", "lab"]},
          "more": {"script-ref": "scripts/Tiny.java", "arguments": ["args", "its own"]},
-         "load": {"script-ref": "scripts/Tiny.java", "runtime-options": ["-XX:+IgnoreUnrecognizedVMOptions"]},
          "light": {"script-ref": "scripts/Tiny.java",
                    "runtime-options": ["-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"]}}}
         """;

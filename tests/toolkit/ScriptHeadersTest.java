@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import scripts.lib.core.cli.Jvm;
 import support.Repository;
 
 /** JBang merges the headers of all included sources, and applies them with any JDK on any system. */
@@ -45,13 +44,22 @@ class ScriptHeadersTest {
 
     @Test
     void theScriptsNeedOnlyOptionsWithWhichEveryJvmStarts() throws Exception {
+        String catalog = Files.readString(Repository.ROOT.resolve("jbang-catalog.json"));
+
+        // The next test checks the catalog's options.
         assertEquals(
                 Set.of(
-                        "//RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED",
-                        "//RUNTIME_OPTIONS --sun-misc-unsafe-memory-access=allow",
-                        "//RUNTIME_OPTIONS " + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS)),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-XX:+VerifySharedSpaces",
+                        "-XX:-AutoCreateSharedArchive",
+                        "-XX:SharedArchiveFile",
+                        "-XX:DumpLoadedClassList",
+                        "-Dkraft-lab.cache"),
                 directives("RUNTIME_OPTIONS|JAVA_OPTIONS", "scripts").stream()
-                        .filter(line -> !line.matches("//RUNTIME_OPTIONS \"?-(XX:|Dkraft-lab\\.cache=).*"))
+                        .flatMap(line -> Stream.of(line.split(" ")).skip(1))
+                        .filter(option -> !catalog.contains('"' + option + '"'))
+                        .map(option -> option.replaceFirst("^\"([^=]*)=.*/kraft-lab-aot/.*", "$1"))
                         .collect(Collectors.toSet()));
 
         // The catalog's options let a JVM ignore the -XX options that it lacks.

@@ -185,13 +185,28 @@ class StartCacheTest {
     }
 
     @Test
-    void aFullDiskChangesNothing() throws Exception {
+    void aListOnAFullDiskChangesNothing() throws Exception {
         assumeTrue(Files.exists(Path.of("/dev/full")), "Only Linux has a device that is always full");
         Files.createDirectories(cache.getParent());
         Files.createSymbolicLink(list, Path.of("/dev/full"));
 
         assertFalse(run());
         assertFalse(Files.exists(cache));
+    }
+
+    /** The background JVM can't replace a directory that contains something. */
+    @Test
+    void aFailedCreationLeavesNoCacheAndIsRepeated() throws Exception {
+        Path obstacle = Files.createDirectories(Path.of(cache + ".new", "obstacle"));
+
+        assertFalse(run());
+        assertTrue(Files.exists(Path.of(cache + ".training")), "The background JVM has tried to create the cache.");
+        assertFalse(Files.exists(cache));
+
+        Files.delete(obstacle);
+        Files.delete(obstacle.getParent());
+        assertFalse(run());
+        assertTrue(run());
     }
 
     /** The first usable run creates the directory, so its absence shows that the run wasn't used. */

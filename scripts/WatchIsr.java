@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 7dc74eb7
+// The formatter notices an edit by this checksum: 96c13b97
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -986,7 +986,10 @@ public class WatchIsr implements Callable<Integer> {
         /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
         public boolean hidesTopics(Snapshot now) throws InterruptedException {
             try (ConnectedAdmin client = ConnectedAdmin.open(connection.get())) {
-                Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), now.brokers());
+                // The client would wait in vain for a broker that lacks its listener.
+                var addressed = ClusterNodes.ids(
+                        client.admin().describeCluster().nodes().get());
+                Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), addressed);
                 unseen.removeAll(now.topics().keySet());
                 unseen.removeIf(topic -> Topic.isInternal(topic) && !settings.includesInternal());
                 return ClusterNodes.isAnyHidden(client.admin(), unseen);

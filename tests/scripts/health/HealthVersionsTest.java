@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +62,17 @@ class HealthVersionsTest {
             runHealth(brokers, "--restart=3").exits(Cli.OK);
             TestCluster.run(WatchIsr::run, "--until=in-sync", "-b", brokers.address())
                     .exits(Cli.OK);
+        }
+    }
+
+    @Test
+    void aBrokerWithoutTheClientsListenerDoesNotConcealAHiddenTopic() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.PART_LISTENER, 0)) {
+            brokers.storedTopic = Optional.of("hidden");
+            brokers.deniedTopics = Set.of("hidden");
+
+            TestCluster.run(WatchIsr::run, "--until=in-sync", "-b", brokers.address())
+                    .exits(Cli.INCOMPLETE);
         }
     }
 

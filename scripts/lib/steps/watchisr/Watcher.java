@@ -223,7 +223,10 @@ public final class Watcher {
     /** Kafka silently omits the topics that an ACL hides, although it lists their log directories. */
     public boolean hidesTopics(Snapshot now) throws InterruptedException {
         try (ConnectedAdmin client = ConnectedAdmin.open(connection.get())) {
-            Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), now.brokers());
+            // The client would wait in vain for a broker that lacks its listener.
+            var addressed =
+                    ClusterNodes.ids(client.admin().describeCluster().nodes().get());
+            Set<String> unseen = ClusterNodes.topicsOnDisk(client.admin(), addressed);
             unseen.removeAll(now.topics().keySet());
             unseen.removeIf(topic -> Topic.isInternal(topic) && !settings.includesInternal());
             return ClusterNodes.isAnyHidden(client.admin(), unseen);

@@ -116,12 +116,14 @@ class CompatibilityTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     @Order(4)
     void outputIsCompatibleOnAHealthyCluster() throws Exception {
         assertCompatible(Situation.HEALTHY, Cases.healthy());
     }
 
+    @Tag("nightly")
     @Test
     @Order(5)
     void outputIsCompatibleWithANodeDown() throws Exception {

@@ -19,6 +19,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,6 +216,7 @@ class ArchitectureTest {
     }
 
     /** The scripts share a package, so they would need no import. */
+    @Tag("slow")
     @Test
     void noScriptUsesAnother() throws Exception {
         Map<String, Set<String>> users = new TreeMap<>(SourceForm.dependencies(SourceForm.below(SCRIPTS)));
@@ -234,6 +236,7 @@ class ArchitectureTest {
         assertEquals(List.of(), find(SCRIPTS, command, isOutside.and((file, match) -> !file.startsWith(SOURCE_LISTS))));
     }
 
+    @Tag("slow")
     @Test
     void filesDoNotNeedEachOther() throws Exception {
         assertEquals(List.of(), SourceForm.cycles(SourceForm.dependencies(SourceForm.below(SCRIPTS))));

@@ -34,7 +34,7 @@ class KubernetesExampleTest {
     }
 
     /** The tests' own image has the newest Java, so a run on Kubernetes wouldn't notice. This kubectl is a mock. */
-    @Tag("slow")
+    @Tag("nightly")
     @Test
     void perfIsBuiltForTheJavaOfTheOfficialImage(@TempDir Path directory) throws Exception {
         Path kubectl = Files.writeString(directory.resolve("kubectl"), """

@@ -87,6 +87,7 @@ class CrashTestExampleTest {
         assertReportFollowsTheHistory(run);
     }
 
+    @Tag("nightly")
     @Test
     void passesTheCorrectVersionThroughCrashesAndRebalances() throws Exception {
         Path junit = directory.resolve("junit.xml");

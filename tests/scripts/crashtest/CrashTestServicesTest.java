@@ -124,6 +124,7 @@ class CrashTestServicesTest {
         assertTrue(failure.contains("Report: " + run.out().resolve("report.html")), failure);
     }
 
+    @Tag("nightly")
     @Test
     void anApplicationThatStopsAtABadRecordIsMovedPastIt() throws Exception {
         CrashTestOutcome run = run("feed tombstone;feed same event twice", topicAnd("--keys", "3"), "needs-value")

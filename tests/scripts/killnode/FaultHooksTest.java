@@ -6,6 +6,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
@@ -135,6 +136,7 @@ class FaultHooksTest {
     }
 
     /** In sequence, the hooks would take longer than Ctrl-C waits by default. */
+    @Tag("nightly")
     @Test
     @Order(11)
     void slowHooksUndoAllThatTheyBrokeOnCtrlC() throws Exception {

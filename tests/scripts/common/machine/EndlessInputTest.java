@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.commons.io.input.CircularInputStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ class EndlessInputTest {
         return new CircularInputStream(text.getBytes(StandardCharsets.UTF_8), times * text.length());
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(strings = {"y\n", "\n"})
     void aStreamWithoutEventsIsRefused(String line) {

@@ -79,12 +79,14 @@ class CrashTestSimulationTest {
         return design;
     }
 
+    @Tag("simulation")
+    @Tag("slow")
     @Test
     void theFirstVerdictsMatchTheTruth(@TempDir Path directory) throws Exception {
         checkSeeds(QUICK_SEEDS, directory);
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @Tag("simulation")
     @Test
     void everyVerdictMatchesTheTruth(@TempDir Path directory) throws Exception {

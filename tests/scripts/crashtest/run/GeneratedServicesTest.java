@@ -46,13 +46,15 @@ class GeneratedServicesTest {
         checkSeeds(0, 10);
     }
 
-    @Tag("slow")
+    @Tag("nightly")
     @Tag("simulation")
     @Test
     void furtherServicesAgreeWithTheirOwnRecords() {
         checkSeeds(10, 200);
     }
 
+    @Tag("simulation")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             longs = {

@@ -20,13 +20,15 @@ import support.TestOrder;
 class GeneratedTablesTest {
     private static final int MAX_SHOWN_FAILURES = 5;
 
-    @Tag("slow")
+    @Tag("nightly")
     @Tag("simulation")
     @Test
     void twoHundredTablesAgreeWithTheirOwnRows() {
         checkSeeds(200);
     }
 
+    @Tag("simulation")
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             longs = {

@@ -49,13 +49,15 @@ class InventedPipelinesTest {
     /** A client's own delay shows only to a steady writer. Without one, the usable leader counts too. */
     private record Truth(double least, double most) {}
 
+    @Tag("simulation")
+    @Tag("slow")
     @Test
     void theTruthIsWithinEveryRangeOfASample() {
         assertTruthIsWithinRanges(300);
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     @Tag("simulation")
     void theTruthIsWithinEveryRange() {
         assertTruthIsWithinRanges(10_000);

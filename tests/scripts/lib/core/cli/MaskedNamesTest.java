@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,6 +70,7 @@ class MaskedNamesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void theDataStaysEqualAndAStrongPasswordAppearsNowhereElse() {
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -1,9 +1,20 @@
 """Stores each order in PostgreSQL. The variables PGHOST, PGUSER and so on select the database."""
 
+import json
 import os
 
 import psycopg2
-from confluent_kafka import Consumer, KafkaException
+from confluent_kafka import Consumer, KafkaException, Message
+
+
+def row_of(order: Message) -> tuple[str, str] | None:
+    """Returns None for a record that isn't an order, which would otherwise stop the service at every start."""
+    try:
+        json.loads(order.value())
+        return order.key().decode(), order.value().decode()
+    except (AttributeError, TypeError, ValueError):
+        print(f"Skipping the invalid record at offset {order.offset()}.")
+        return None
 
 
 def main() -> None:
@@ -28,9 +39,9 @@ def main() -> None:
         if order.error():
             raise KafkaException(order.error())
 
-        with database, database.cursor() as cursor:
-            row = (order.key().decode(), order.value().decode())
-            cursor.execute("INSERT INTO orders VALUES (%s, %s) ON CONFLICT DO NOTHING", row)
+        if row := row_of(order):
+            with database, database.cursor() as cursor:
+                cursor.execute("INSERT INTO orders VALUES (%s, %s) ON CONFLICT DO NOTHING", row)
         consumer.store_offsets(order)
 
 

@@ -224,7 +224,8 @@ class WindowsTest {
     }
 
     private static void assertKillCommandRunsInCmd() throws Exception {
-        wine.run(Cli.OK, KillNode.class, "2", "--force", "--kill-command", "echo {id}!> \"kill command.txt\"");
+        // The command leaves the node running, which kill-node notices.
+        wine.run(Cli.MISSED, KillNode.class, "2", "--force", "--kill-command", "echo {id}!> \"kill command.txt\"");
 
         assertEquals("2!", Files.readString(wine.file("kill command.txt")).strip());
     }

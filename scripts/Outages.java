@@ -16,12 +16,12 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageGate;
@@ -31,6 +31,7 @@ import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
@@ -157,15 +158,11 @@ public class Outages implements Callable<Integer> {
         junit.write("outages");
 
         Result result = OutageGate.resultOf(results);
-        String names = results.stream()
-                .filter(finding -> finding.result() == result)
-                .map(finding -> finding.objective().text())
-                .distinct()
-                .collect(Collectors.joining(", "));
+        String names = OutageGate.objectivesWith(result, results);
         if (result == Result.PASS) {
             List<String> topics = analysis.writes.topics();
             String scope = topics.isEmpty() ? "" : " The writes went to " + Phrases.firstOf(topics, NAMED) + ".";
-            report(result, "Every fault met the SLOs " + names + "." + scope, "PASS: ");
+            report(result, Messages.of("en", Outage.MESSAGES).text("gate.all-met", names) + scope, "PASS: ");
             return Cli.OK;
         }
         if (!common.json) {

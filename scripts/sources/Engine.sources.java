@@ -11,6 +11,7 @@
 //FILES scenarios/classic.txt=../lib/experiments/scenario/builtin/classic.txt
 //FILES scenarios/coordinator-lost.txt=../lib/experiments/scenario/builtin/coordinator-lost.txt
 //FILES scenarios/disruptive-voter.txt=../lib/experiments/scenario/builtin/disruptive-voter.txt
+//FILES scenarios/failover.txt=../lib/experiments/scenario/builtin/failover.txt
 //FILES scenarios/flapping.txt=../lib/experiments/scenario/builtin/flapping.txt
 //FILES scenarios/half-open.txt=../lib/experiments/scenario/builtin/half-open.txt
 //FILES scenarios/hanging-transaction.txt=../lib/experiments/scenario/builtin/hanging-transaction.txt
@@ -60,6 +61,7 @@
 //SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java
+//SOURCES ../lib/experiments/engine/ClientSettings.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/engine/Engine.java
 //SOURCES ../lib/experiments/engine/Experiment.java
@@ -67,6 +69,7 @@
 //SOURCES ../lib/experiments/engine/LabAlarm.java
 //SOURCES ../lib/experiments/engine/LabIdentity.java
 //SOURCES ../lib/experiments/engine/LabJournal.java
+//SOURCES ../lib/experiments/engine/LeaderBalance.java
 //SOURCES ../lib/experiments/engine/OwnRoles.java
 //SOURCES ../lib/experiments/engine/ProbeMeaning.java
 //SOURCES ../lib/experiments/engine/Reading.java

@@ -19,6 +19,7 @@
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //SOURCES ../ResilientConsumer.java
 //SOURCES ../lib/analysis/outage/OutageChart.java
+//SOURCES ../lib/analysis/outage/OutageGate.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/analysis/report/ClusterOverview.java
 //SOURCES ../lib/analysis/report/ClusterView.java
@@ -51,6 +52,7 @@
 //SOURCES ../lib/experiments/lab/DiskSpaceCheck.java
 //SOURCES ../lib/experiments/lab/EarlyReplicaCheck.java
 //SOURCES ../lib/experiments/lab/Evidence.java
+//SOURCES ../lib/experiments/lab/GoverningSetting.java
 //SOURCES ../lib/experiments/lab/LabCharts.java
 //SOURCES ../lib/experiments/lab/LabChecks.java
 //SOURCES ../lib/experiments/lab/LabClients.java
@@ -75,10 +77,15 @@
 //SOURCES ../lib/experiments/lab/LabTransactions.java
 //SOURCES ../lib/experiments/lab/LabVerdict.java
 //SOURCES ../lib/experiments/lab/LoadReplication.java
+//SOURCES ../lib/experiments/lab/MissAdvice.java
 //SOURCES ../lib/experiments/lab/ReplicaHistory.java
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java
 //SOURCES ../lib/experiments/lab/ScenarioEvidence.java
+//SOURCES ../lib/experiments/lab/ShippedFile.java
+//SOURCES ../lib/experiments/lab/ShippedOptions.java
+//SOURCES ../lib/experiments/lab/SloResult.java
+//SOURCES ../lib/experiments/lab/SloTable.java
 //SOURCES ../lib/experiments/lab/StallCause.java
 //SOURCES ../lib/experiments/lab/TransactionHistory.java
 //SOURCES ../lib/experiments/lab/UnusedSettings.java

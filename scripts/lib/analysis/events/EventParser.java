@@ -256,11 +256,19 @@ final class EventParser {
     private static RunEvent.Experiment experiment(Event event) {
         int dedicated = event.id("controllers");
         int nodes = event.id("nodes");
+        Map<String, Map<String, String>> clients = new TreeMap<>();
+        for (String client : List.of("producer", "consumer")) {
+            if (event.object(client + "Settings").isPresent()) {
+                clients.put(client, settings(event, client + "Settings"));
+            }
+        }
+
         return new RunEvent.Experiment(
                 event.text("run", ""),
                 dedicated > 0 ? dedicated : nodes,
                 event.scalars(),
-                settings(event, "brokerSettings"));
+                settings(event, "brokerSettings"),
+                clients);
     }
 
     private static Map<String, String> settings(Event event, String field) {

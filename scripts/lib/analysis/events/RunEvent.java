@@ -116,7 +116,13 @@ public sealed interface RunEvent {
 
     record RefusedCommit(long at) implements RunEvent {}
 
-    record Experiment(String run, int voters, Map<String, Object> setup, Map<String, String> brokerSettings)
+    /** @param clientSettings the settings of the "producer" and the "consumer", if the run has recorded them */
+    record Experiment(
+            String run,
+            int voters,
+            Map<String, Object> setup,
+            Map<String, String> brokerSettings,
+            Map<String, Map<String, String>> clientSettings)
             implements RunEvent {}
 
     record TopicSettings(Map<String, String> settings) implements RunEvent {}

@@ -74,6 +74,7 @@ public final class RunEvidence {
     private final boolean keepsGroups;
     private int voters = USUAL_VOTERS;
     private long version;
+    private boolean hasClientFaults;
 
     /** @param keepsGroups false if the reader doesn't need the consumers' stalls, whose events take much memory */
     public RunEvidence(boolean keepsGroups) {
@@ -122,6 +123,7 @@ public final class RunEvidence {
         event.clusterId().ifPresent(clusterIds::add);
 
         boolean isOlder = older.add(parsed);
+        hasClientFaults |= isClientFault(parsed);
         switch (parsed) {
             case RunEvent.Ack ack
             when keepsGroups ->
@@ -147,6 +149,20 @@ public final class RunEvidence {
         boolean isPerRecord = parsed instanceof RunEvent.Ack || parsed instanceof RunEvent.Group;
         version += isPerRecord && !isOlder && !keepsGroups ? 0 : 1;
         return parsed;
+    }
+
+    private static boolean isClientFault(RunEvent event) {
+        return switch (event) {
+            case RunEvent.Group member ->
+                member.state().equals("killed") || member.state().equals("paused");
+            case RunEvent.Other(Event other) -> other.type().equals("wire-fault") && other.whole("hits", 0) > 0;
+            default -> false;
+        };
+    }
+
+    /** In a pipeline, a killed member may only mark the end, and nothing waits for the clients to recover. */
+    public boolean hasLabsClientFaults() {
+        return hasClientFaults && !labRuns.isEmpty();
     }
 
     private static Written later(Written one, Written other) {

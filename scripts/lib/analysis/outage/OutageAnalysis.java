@@ -29,6 +29,7 @@ public final class OutageAnalysis {
     public final OutageFindings findings;
 
     private final List<GroupAnalysis> groups;
+    private final boolean hasClientFaults;
     private final Set<Doubt> doubts = EnumSet.noneOf(Doubt.class);
 
     public OutageAnalysis(RunEvidence evidence) {
@@ -42,6 +43,7 @@ public final class OutageAnalysis {
         }
 
         writes = new Writes(facts);
+        hasClientFaults = evidence.hasLabsClientFaults() && !writes.writers.isEmpty();
         var elections = new Elections(evidence, sightings, faults);
         var replication = new Replication(timeline, faults, sightings, elections, writes);
         groups = evidence.groups.keySet().stream()
@@ -97,7 +99,8 @@ public final class OutageAnalysis {
                 consumerStalls,
                 betweenFaults,
                 slowestRecord(outages, betweenFaults),
-                doubts);
+                doubts,
+                hasClientFaults);
     }
 
     private List<Outage> outages(List<OutageBuilder> builders, List<Gap> unattributed, long unexplainedMicros) {

@@ -17,6 +17,7 @@ import scripts.lib.core.events.EventFields;
  * @param betweenFaults the longest stall of a writer or a consumer that no fault explains
  * @param slowestRecord the longest time that one record waited for its acknowledgement or its consumer
  * @param doubts why the events may hide something
+ * @param hasClientFaults whether the lab injected a fault into a group member or a request while a writer was sending
  */
 public record OutageFindings(
         List<Outage> outages,
@@ -25,7 +26,8 @@ public record OutageFindings(
         List<Stall> stalls,
         Range betweenFaults,
         Range slowestRecord,
-        Set<Doubt> doubts) {
+        Set<Doubt> doubts,
+        boolean hasClientFaults) {
     /** How many gaps without a fault are an event each. */
     private static final int MOST_WAITS = 100;
 
@@ -34,6 +36,11 @@ public record OutageFindings(
         return outages.stream()
                 .flatMap(outage -> outage.consumers().stream())
                 .anyMatch(group -> !group.partitions().isEmpty());
+    }
+
+    /** Returns the longest stall of a consumer group that no fault of a node explains, or 0. */
+    public double longestGroupStallMs() {
+        return stalls.isEmpty() ? 0 : stalls.getFirst().gap().ms();
     }
 
     /** Takes an event's type, and names and values in turn. */

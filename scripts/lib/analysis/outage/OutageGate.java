@@ -2,98 +2,169 @@ package scripts.lib.analysis.outage;
 
 import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Locale;
+import java.util.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.core.cli.Messages;
 
 /**
  * Compares the figures with the SLOs. An objective is met if the highest value that the evidence allows is within the
  * limit, and missed if the lowest one isn't.
  */
 public final class OutageGate {
-    /** @param subject names the fault, and is the same in every run of a pipeline */
-    public record Finding(OutageObjective objective, String subject, Range range, Result result, String text) {}
+    private final OutageObjective objective;
+    private final Messages words;
 
-    private OutageGate() {}
+    /** Says whose stall a finding is about. The other figures don't distinguish the clients. */
+    public enum Client {
+        ANY,
+        PRODUCER,
+        CONSUMERS;
 
-    public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives) {
-        List<Finding> results = new ArrayList<>();
-        for (OutageObjective objective : objectives) {
-            if (findings.outages().isEmpty()) {
-                results.add(unknown(objective, "the run", "The events don't include any faults."));
-            }
-            if (!findings.doubts().isEmpty()) {
-                String reasons = findings.doubts().stream()
-                        .map(doubt -> doubt.key)
-                        .map(Outage.ENGLISH::text)
-                        .collect(Collectors.joining(" "));
-                results.add(unknown(objective, "the whole of the events", reasons));
-            }
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
-            if (objective.figure() == Figure.SLOWEST_RECORD) {
-                results.add(judge(objective, "the records", findings.slowestRecord(), ""));
-            } else {
-                findings.outages().forEach(outage -> results.add(judge(objective, outage)));
-            }
-            if (objective.figure() == Figure.STALL) {
-                results.add(judge(objective, "the time between faults", findings.betweenFaults(), ""));
-            }
+    /**
+     * @param subject names the fault, and is the same in every run of a pipeline
+     * @param parts the findings for each client, of which this one is the worst
+     */
+    public record Finding(
+            OutageObjective objective,
+            String subject,
+            Optional<Outage> outage,
+            Client client,
+            Range range,
+            Result result,
+            String text,
+            List<Finding> parts) {
+        public List<Finding> byClient() {
+            return parts.isEmpty() ? List.of(this) : parts;
         }
 
+        private Finding with(List<Finding> ofClients) {
+            return new Finding(objective, subject, outage, client, range, result, text, ofClients);
+        }
+    }
+
+    private OutageGate(OutageObjective objective, Messages words) {
+        this.objective = objective;
+        this.words = words;
+    }
+
+    public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives) {
+        return judge(findings, objectives, Outage.ENGLISH);
+    }
+
+    public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives, Messages words) {
+        return objectives.stream()
+                .flatMap(objective -> new OutageGate(objective, words).judge(findings).stream())
+                .toList();
+    }
+
+    private List<Finding> judge(OutageFindings findings) {
+        List<Finding> results = new ArrayList<>();
+        boolean isAboutClients = objective.figure() == Figure.STALL || objective.figure() == Figure.SLOWEST_RECORD;
+        if (findings.outages().isEmpty() && !(isAboutClients && findings.hasClientFaults())) {
+            results.add(unknown("gate.run", words.text("gate.no-faults")));
+        }
+        if (!findings.doubts().isEmpty()) {
+            String reasons = findings.doubts().stream()
+                    .map(doubt -> words.text(doubt.key))
+                    .collect(Collectors.joining(" "));
+            results.add(unknown("gate.events", reasons));
+        }
+
+        if (objective.figure() == Figure.SLOWEST_RECORD) {
+            results.add(judgeWhole("gate.records", findings.slowestRecord()));
+        } else {
+            findings.outages().forEach(outage -> results.add(judge(outage)));
+        }
+        if (objective.figure() == Figure.STALL) {
+            boolean hasNodeFaults = !findings.outages().isEmpty() || !findings.hasClientFaults();
+            results.add(judgeWhole(hasNodeFaults ? "gate.between-faults" : "gate.run", findings.betweenFaults()));
+        }
         return results;
     }
 
-    private static Finding judge(OutageObjective objective, Outage outage) {
+    private Finding judge(Outage outage) {
         Range writes = outage.figure(objective.figure());
-        List<GroupOutage> groups = objective.figure() == Figure.STALL ? outage.consumers() : List.of();
-        String where = groups.stream()
-                .filter(group -> group.stall().least() > writes.least())
-                .max(Comparator.comparingLong(group -> group.stall().least()))
-                .map(OutageGate::locate)
-                .orElse("");
-
-        Range range = objective.figure() == Figure.STALL ? writes.max(outage.consumerStall()) : writes;
-        return judge(objective, "fault " + outage.number(), range, where);
-    }
-
-    private static Finding judge(OutageObjective objective, String subject, Range range, String where) {
-        Result result = range.against(objective.limit().toNanos() / 1000);
-        String outcome = switch (result) {
-            case PASS -> "was met for " + subject + ".";
-            case FAIL ->
-                "was missed for " + subject + ", with " + (range.isClose() ? "" : "at least ") + seconds(range.least())
-                        + where + ".";
-            case INCOMPLETE ->
-                "can't be checked for " + subject + ". " + describe(range) + Outage.ENGLISH.text(range.lack().key);
-        };
-        return new Finding(objective, subject, range, result, "The SLO " + objective.text() + " " + outcome);
-    }
-
-    private static String locate(GroupOutage group) {
-        boolean isOver = group.partitions().stream().allMatch(Gap::ended);
-        return " in the consumer group " + group.group() + (isOver ? "" : ", whose events end before it caught up");
-    }
-
-    private static String describe(Range range) {
-        if (range.isBounded()) {
-            return "The figure is between " + seconds(range.least()) + " and " + seconds(range.most()) + ". ";
+        if (objective.figure() != Figure.STALL) {
+            return judge(outage, Client.ANY, writes, "");
         }
 
-        return range.least() > 0 ? "The figure is at least " + seconds(range.least()) + ". " : "";
+        List<Finding> parts = new ArrayList<>(List.of(judge(outage, Client.PRODUCER, writes, "")));
+        Range consumers = outage.consumerStall();
+        if (!outage.consumers().isEmpty() || !consumers.isBounded()) {
+            parts.add(judge(outage, Client.CONSUMERS, consumers, locate(outage, -1)));
+        }
+        return judge(outage, Client.ANY, writes.max(consumers), locate(outage, writes.least()))
+                .with(parts);
     }
 
-    private static Finding unknown(OutageObjective objective, String subject, String reason) {
-        String text = "The SLO " + objective.text() + " can't be checked for " + subject + ". " + reason;
-        return new Finding(objective, subject, Range.upTo(NEVER, Range.Lack.WHOLE_EVENTS), Result.INCOMPLETE, text);
+    private Finding judge(Outage outage, Client client, Range range, String where) {
+        return judge(words.text("gate.fault", outage.number()), Optional.of(outage), client, range, where);
     }
 
-    private static String seconds(long micros) {
-        return String.format(Locale.ROOT, "%.2f s", micros / 1e6);
+    private Finding judgeWhole(String subjectKey, Range range) {
+        return judge(words.text(subjectKey), Optional.empty(), Client.ANY, range, "");
+    }
+
+    private Finding judge(String subject, Optional<Outage> outage, Client client, Range range, String where) {
+        Result result = range.against(objective.limit().toNanos() / 1000);
+        String least = seconds(range.least());
+        String text = switch (result) {
+            case PASS -> words.text("gate.met", objective.text(), subject);
+            case FAIL ->
+                words.text(
+                        "gate.missed",
+                        objective.text(),
+                        subject,
+                        (range.isClose() ? least : words.text("outages.at-least", least)) + where);
+            case INCOMPLETE ->
+                words.text("gate.unknown", objective.text(), subject, describe(range) + words.text(range.lack().key));
+        };
+        return new Finding(objective, subject, outage, client, range, result, text, List.of());
+    }
+
+    /** Names the group with the longest stall, if that exceeds the given time. */
+    private String locate(Outage outage, long micros) {
+        return outage.consumers().stream()
+                .filter(group -> group.stall().least() > micros)
+                .max(Comparator.comparingLong(group -> group.stall().least()))
+                .map(group -> " "
+                        + words.text(
+                                group.partitions().stream().allMatch(Gap::ended) ? "gate.group" : "gate.group-behind",
+                                group.group()))
+                .orElse("");
+    }
+
+    private String describe(Range range) {
+        if (range.isBounded()) {
+            return words.text("gate.between", seconds(range.least()), seconds(range.most())) + " ";
+        }
+        return range.least() > 0 ? words.text("gate.at-least", seconds(range.least())) + " " : "";
+    }
+
+    private Finding unknown(String subjectKey, String reason) {
+        String subject = words.text(subjectKey);
+        return new Finding(
+                objective,
+                subject,
+                Optional.empty(),
+                Client.ANY,
+                Range.upTo(NEVER, Range.Lack.WHOLE_EVENTS),
+                Result.INCOMPLETE,
+                words.text("gate.unknown", objective.text(), subject, reason),
+                List.of());
+    }
+
+    private String seconds(long micros) {
+        return words.text("outages.seconds", micros / 1e6);
     }
 
     /** Returns the worst result. */
@@ -102,5 +173,14 @@ public final class OutageGate {
                 .filter(result -> findings.stream().anyMatch(finding -> finding.result == result))
                 .findFirst()
                 .orElse(Result.PASS);
+    }
+
+    /** Lists the objectives that have a finding with this result. */
+    public static String objectivesWith(Result result, List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.result == result)
+                .map(finding -> finding.objective.text())
+                .distinct()
+                .collect(Collectors.joining(", "));
     }
 }

@@ -55,6 +55,8 @@ final class Comparison {
 
         List<String> differences = describeDifferences(names, this::settingValues);
         differences.addAll(differingKafkaSettings(RunSummary::topicSettings));
+        differences.addAll(differingClientSettings("producer"));
+        differences.addAll(differingClientSettings("consumer"));
         int brokerDifferences =
                 differingKafkaSettings(Comparison::brokerSettings).size();
         if (brokerDifferences > 0) {
@@ -96,6 +98,16 @@ final class Comparison {
         return differences.isEmpty()
                 ? Optional.empty()
                 : Optional.of(translator.translate("compare.broker-settings-differ", translator.list(differences)));
+    }
+
+    /** The comparison already has an entry for acks. */
+    private List<String> differingClientSettings(String client) {
+        return differingKafkaSettings(
+                        run -> Optional.ofNullable(run.clientSettings().get(client)))
+                .stream()
+                .filter(entry -> !entry.startsWith("acks "))
+                .map(entry -> translator.translate("compare." + client + "-setting", entry))
+                .toList();
     }
 
     /** Every cluster that the lab starts changes some settings, so an empty map means that none were recorded. */

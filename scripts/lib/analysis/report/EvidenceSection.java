@@ -1,11 +1,15 @@
 package scripts.lib.analysis.report;
 
 import java.util.List;
+import java.util.Map;
 import scripts.lib.core.events.Event;
 
-/** Renders the "evidence" event: a table of what the scenario did, followed by the scenario's explanations. */
+/** Renders a table that the lab has written, followed by its explanations. */
 final class EvidenceSection {
-    private static final int MAX_ITEMS = 50;
+    /** Maps the types of the events with such a table to the keys of their titles. */
+    static final Map<String, String> TITLES = Map.of("evidence", "evidence.title", "slo-table", "evidence.slo-title");
+
+    private static final int MAX_ITEMS = 500;
 
     private EvidenceSection() {}
 
@@ -18,7 +22,7 @@ final class EvidenceSection {
 
         return Html.of("div")
                 .with("class", "evidence")
-                .add(Html.of("h2", translator.translate("evidence.title")))
+                .add(Html.of("h2", translator.translate(TITLES.get(evidence.type()))))
                 .add(Html.of("div").add(table))
                 .addAll(elements("p", evidence.list("explanations")));
     }

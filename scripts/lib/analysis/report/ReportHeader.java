@@ -58,7 +58,7 @@ final class ReportHeader {
             section.add(Html.of("p", run.currentStep()).with("class", "step"));
         }
         section.add(renderHeadline(run, runIndex));
-        run.evidence().ifPresent(evidence -> section.add(EvidenceSection.render(evidence, translator)));
+        run.tables().forEach(table -> section.add(EvidenceSection.render(table, translator)));
         section.add(Html.of("div").with("class", "story"));
         section.add(renderStatusLines(run.headline().statusLines()));
         section.add(Html.of("p", describeSettingsAndTime(run)).with("class", "of"));
@@ -67,8 +67,13 @@ final class ReportHeader {
             section.add(Html.of("p", run.origin()).with("class", "of"));
         }
         if (!run.brokerSettings().isEmpty()) {
-            section.add(renderBrokerSettings(run.brokerSettings()));
+            section.add(renderSettings("setting.broker-settings", run.brokerSettings()));
         }
+        run.clientSettings().forEach((client, settings) -> {
+            if (!settings.isEmpty()) {
+                section.add(renderSettings("setting." + client + "-settings", settings));
+            }
+        });
         if (!run.answers().isEmpty()) {
             section.add(GivenAnswer.renderSection(run.answers(), translator));
         }
@@ -78,13 +83,13 @@ final class ReportHeader {
         return section;
     }
 
-    private Html renderBrokerSettings(Map<String, String> settings) {
+    private Html renderSettings(String titleKey, Map<String, String> settings) {
         List<String> entries = settings.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
         return Html.of("details")
                 .with("class", "of")
-                .add(Html.of("summary", translator.translate("setting.broker-settings")))
+                .add(Html.of("summary", translator.translate(titleKey)))
                 .add(Html.of("p", String.join(", ", entries)));
     }
 

@@ -75,12 +75,16 @@ final class RunModel {
     final Set<String> timeouts = new TreeSet<>();
     /** The broker settings that differ from Kafka's defaults. */
     Map<String, String> brokerSettings = Map.of();
+    /** The same for the built-in "producer" and "consumer". A client is absent if its settings are unknown. */
+    Map<String, Map<String, String>> clientSettings = Map.of();
+
     /** The settings that the lab's topics override. This is empty if the run didn't record them. */
     Optional<Map<String, String>> topicSettings = Optional.empty();
     /** Sentences about the traffic of the user's programs that no check covered. */
     final Set<String> unchecked = new LinkedHashSet<>();
-    /** The table that explains the scenario, if the lab has written one. */
-    Optional<Event> evidenceTable = Optional.empty();
+    /** The tables that the lab has written about its scenario and its SLOs, by the types of their events. */
+    final Map<String, Event> tables = new TreeMap<>();
+
     /** Maps each condition of the scenario's "expect" steps to true if it was met every time. */
     final Map<String, Boolean> expectations = new LinkedHashMap<>();
     /** For how long the lab's machine had no free core. */
@@ -183,6 +187,7 @@ final class RunModel {
             case RunEvent.Experiment experiment -> {
                 setup = experiment.setup();
                 brokerSettings = experiment.brokerSettings();
+                clientSettings = experiment.clientSettings();
             }
             case RunEvent.TopicSettings(var settings) -> topicSettings = Optional.of(settings);
             case RunEvent.Step step -> step(step);
@@ -325,8 +330,8 @@ final class RunModel {
     }
 
     private void unknown(Event event) {
-        if (event.type().equals("evidence")) {
-            evidenceTable = Optional.of(event);
+        if (EvidenceSection.TITLES.containsKey(event.type())) {
+            tables.put(event.type(), event);
             return;
         }
         if (ownPage.filter(page -> page.accept(event)).isPresent()) {

@@ -27,12 +27,13 @@ record RunSummary(
         boolean aborted,
         List<RunSetting> settings,
         Map<String, String> brokerSettings,
+        Map<String, Map<String, String>> clientSettings,
         Optional<Map<String, String>> topicSettings,
         Headline headline,
         List<KeyFigure> figures,
         List<Incident> incidents,
         List<GivenAnswer> answers,
-        Optional<Event> evidence) {
+        List<Event> tables) {
     private static final int LENGTH_UP_TO_MINUTES = "yyyy-MM-ddTHH:mm".length();
 
     static RunSummary of(
@@ -62,12 +63,13 @@ record RunSummary(
                 verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep && !isRunning),
                 RunSetting.of(run, verdictFile, translator),
                 run.brokerSettings,
+                run.clientSettings,
                 run.topicSettings,
                 headline.withDetails(impact, extraLines),
                 KeyFigure.of(run, translator),
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()),
-                run.evidenceTable);
+                List.copyOf(run.tables.values()));
     }
 
     /** Returns false if no fault caused a wait and all faults share one remark, which the headline already covers. */

@@ -62,7 +62,7 @@ public final class BrokerProperties {
         if (isAnyNodeRunning) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    "The cluster is already running with other broker settings. To apply --broker-property, first stop"
+                    "The cluster is already running with other broker settings. To apply the new ones, first stop"
                             + " the cluster with " + DataDirs.quotedCommand(dataDir, "down") + ".");
         }
         OwnFiles.replaceSecret(dataDir.resolve(FILE_NAME), text);

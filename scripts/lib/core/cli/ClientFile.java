@@ -1,10 +1,14 @@
 package scripts.lib.core.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.*;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import scripts.lib.core.util.TextDecoder;
 
 /**
  * Finds the reason why a client would ignore a file's settings. Java reads any text as properties, and Kafka skips the
@@ -79,6 +83,14 @@ public final class ClientFile {
             return Optional.of("it doesn't contain a Kafka property. If it is for a plug-in, add --bootstrap-server");
         }
         return problem;
+    }
+
+    /** Like {@link #findProblem}, for a file whose connection settings won't be used. */
+    public static Optional<String> findOtherFormat(byte[] bytes, Properties file) {
+        Set<String> replaced = CONNECTION_SETTINGS.stream()
+                .map(setting -> setting.javaNames.split(" ")[0])
+                .collect(Collectors.toSet());
+        return findProblem(TextDecoder.decodeUnicode(bytes).orElse(new String(bytes, ISO_8859_1)), file, replaced);
     }
 
     private static Optional<String> findFormat(List<Format> formats, String text) {

@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +52,7 @@ public class LabJournal implements Closeable {
         public Duration waited = Duration.ZERO;
 
         public boolean complete;
+        public final Instant startedAt = Instant.now();
         private final long began = System.nanoTime();
 
         Step(String title, String command) {
@@ -79,6 +81,8 @@ public class LabJournal implements Closeable {
 
     /** The broker settings that differ from Kafka's defaults. The map is empty if they are unknown. */
     public Map<String, String> brokerSettings = Map.of();
+
+    public ClientSettings clientSettings = ClientSettings.UNKNOWN;
 
     /** Follows the run's events, so that the checks can explain a loss. */
     public final PowerCuts powerCuts = new PowerCuts();

@@ -250,6 +250,7 @@ public final class ScenarioRun implements FaultSite {
             case "start" -> start(nodes.ids(action.target()));
             case "heal" -> change(() -> site.healLinks(nodes.faultedLinks(action.target())));
             case "add-member" -> addMember();
+            case "balance-leaders" -> balanceLeaders();
             case "await" -> await(Condition.of(action.target()).orElseThrow());
             case "wait" -> watchFor(Objects.requireNonNullElse(action.duration(), context.defaultWait));
             case "probe" -> meaning.add(probe.run(expectations));
@@ -326,6 +327,14 @@ public final class ScenarioRun implements FaultSite {
     private void addMember() throws Exception {
         String member = require(MemberFault.Group.class).addMember();
         change(() -> journal.say("done.add-member", member));
+    }
+
+    /** The clients must have found the new leaders, or the next fault would inherit their stall. */
+    private void balanceLeaders() throws Exception {
+        var since = new LabJournal.Since(System.nanoTime(), seconds -> journal.text("after.balance", seconds));
+        if (LeaderBalance.restore(rig)) {
+            conditions.await(Condition.WRITES, since, System.nanoTime());
+        }
     }
 
     private void changeCluster(ClusterAction action, String target) throws Exception {

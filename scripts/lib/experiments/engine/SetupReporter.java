@@ -46,6 +46,8 @@ public final class SetupReporter {
                 .with("minInSync", isLabCluster ? journal.minInSync(roles) : null)
                 .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
+        journal.clientSettings.producer().ifPresent(settings -> setup.with("producerSettings", settings));
+        journal.clientSettings.consumers().ifPresent(settings -> setup.with("consumerSettings", settings));
         journal.cluster.ifPresent(
                 tested -> setup.with("runtime", tested.runtime()).with("bootstrap", tested.addresses()));
         journal.emit("experiment", journal.identity.addTo(setup).toArray());

@@ -10,7 +10,17 @@ import scripts.lib.core.cli.HelpLayout;
 /** The options of a search with random schedules. */
 public final class ExploreOptions {
     private static final List<String> CONFLICTING_OPTIONS = List.of(
-            "--scenario", "--mystery", "--dashboard", "--keep", "--runtime", "--wait-duration", "--batch-replication");
+            "--scenario",
+            "--mystery",
+            "--dashboard",
+            "--keep",
+            "--runtime",
+            "--wait-duration",
+            "--batch-replication",
+            "--slo",
+            "--producer-config",
+            "--consumer-config",
+            "--broker-config");
 
     @HelpLayout.Group("Random fault schedules")
     @Option(

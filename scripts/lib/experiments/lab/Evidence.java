@@ -24,6 +24,10 @@ final class Evidence {
     }
 
     void emit(LabJournal journal, List<String> explanations) {
-        journal.emit("evidence", "columns", columns, "rows", rows, "explanations", explanations);
+        emitAs("evidence", journal, explanations);
+    }
+
+    void emitAs(String type, LabJournal journal, List<String> explanations) {
+        journal.emit(type, "columns", columns, "rows", rows, "explanations", explanations);
     }
 }

@@ -212,6 +212,10 @@ public final class LabChecks {
     }
 
     private void checkLoad() throws Exception {
+        if (!verdict.hasLoadTest) {
+            return;
+        }
+
         journal.begin(journal.text("check-load.title"), "check-delivery load-ledger.jsonl");
         boolean isAcksAll = verdict.loadAcks.equals("all");
         journal.ask(isAcksAll ? "check-load.question-acks-all" : "check-load.question");

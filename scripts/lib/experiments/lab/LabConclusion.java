@@ -24,11 +24,13 @@ final class LabConclusion {
 
     private static final double MS_PER_SECOND = 1e3;
 
+    private final LabJournal journal;
     private final Messages messages;
     private final Optional<Timeouts> timeouts;
     private final boolean isOverloaded;
 
     LabConclusion(LabJournal journal) {
+        this.journal = journal;
         messages = journal.words;
         timeouts = journal.timeouts;
         isOverloaded = journal.machine.isOverloaded();
@@ -42,11 +44,11 @@ final class LabConclusion {
         }
 
         String faultList = listed.stream()
-                .map(outage -> listItem(outage, StallCause.of(outage, outages, timeouts)))
+                .map(outage -> listItem(outage, StallCause.of(outage, outages, journal)))
                 .collect(Collectors.joining("\n"));
         List<StallCause> causes = listed.stream()
                 .filter(outage -> outage.worst().ms() >= MIN_STALL_FOR_ADVICE_MS)
-                .map(outage -> StallCause.of(outage, outages, timeouts))
+                .map(outage -> StallCause.of(outage, outages, journal))
                 .toList();
         Stream<String> advice = adviceKeys(causes).map(key -> Markdown.sentence(messages.text(key)));
 
@@ -78,6 +80,7 @@ final class LabConclusion {
                 .distinct();
 
         boolean wouldFastHelp = timeouts.equals(Optional.of(Timeouts.DEFAULT))
+                && !journal.brokerSettings.containsKey(GoverningSetting.BROKER_SESSION.key)
                 && causes.stream().anyMatch(StallCause::isBrokerTimeout);
         return wouldFastHelp ? Stream.concat(keys, Stream.of("change.try-fast")) : keys;
     }

@@ -1,21 +1,24 @@
 package scripts.lib.experiments.lab;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutorService;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
+import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.ClientHints;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.OwnRoles;
 import scripts.lib.experiments.engine.Reading;
@@ -44,6 +47,11 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
 
     /** Members that run as threads start much faster, but a scenario can't kill or pause them. */
     public boolean usesProcesses = true;
+
+    ShippedFile shipped = ShippedFile.NONE;
+
+    /** A run that tests the user's settings must leave Kafka's default session timeout alone. */
+    boolean mayShortenSession = true;
 
     private UserGroup watched;
     private String failure;
@@ -87,18 +95,40 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         }
     }
 
-    private void beginOwn() throws Exception {
-        Properties file = cluster.session.client();
+    private GroupSettings ownSettings() throws IOException {
+        Properties file = shipped.over(cluster.session.client());
         GroupSettings options = new GroupSettings();
         options.follow(file, option -> false);
-        options.commandProperties = BuiltInGroup.shortSession(options.protocol, file);
+        options.commandProperties = new ArrayList<>(shipped.pairs());
+        if (mayShortenSession) {
+            options.commandProperties.addAll(BuiltInGroup.shortSession(options.protocol, file));
+        }
+        return options;
+    }
 
-        String session = options.commandProperties.stream()
-                .map(" --command-property "::concat)
-                .collect(Collectors.joining());
+    /** Returns nothing for the user's program. */
+    Optional<Map<String, String>> tuning() throws IOException {
+        if (program != null) {
+            return Optional.empty();
+        }
+
+        GroupSettings options = ownSettings();
+        Properties effective = (Properties) cluster.session.client().clone();
+        effective.put("enable.auto.commit", String.valueOf(options.mode == ProcessingMode.AUTO_COMMIT));
+        effective.putAll(ClientHints.parse(options.commandProperties));
+        return Optional.of(ShippedFile.Kind.CONSUMER.tuningIn(effective));
+    }
+
+    private void beginOwn() throws Exception {
+        GroupSettings options = ownSettings();
+        boolean commitsAutomatically = options.mode == ProcessingMode.AUTO_COMMIT;
         String command = "resilient-consumer --group " + name + " --members " + MEMBERS
                 + (usesProcesses ? " --processes" : "") + " --ledger consumers.jsonl";
-        journal.begin(journal.text("consumers.title"), command + session);
+        journal.begin(
+                journal.text("consumers.title"),
+                command
+                        + (commitsAutomatically ? " --mode auto-commit" : "")
+                        + ShippedFile.asOptions(options.commandProperties));
         journal.ask("consumers.question");
         sayOtherName();
         options.topic = topic;
@@ -109,7 +139,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         group = new BuiltInGroup(cluster, options, journal::record);
         group.start(background);
         journal.say(usesProcesses ? "consumers.assigned" : "consumers.assigned-threads", group.partitions());
-        journal.end(journal.text("consumers.means"));
+        journal.end(journal.text(commitsAutomatically ? "consumers.means-auto-commit" : "consumers.means"));
     }
 
     private void sayOtherName() {

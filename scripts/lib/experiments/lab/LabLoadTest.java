@@ -1,6 +1,7 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,8 +57,9 @@ public final class LabLoadTest {
                 .toList();
     }
 
-    public void run(long records) throws Exception {
-        List<String> properties = propertiesBeside(cluster.session.client());
+    void run(long records, ShippedFile shipped) throws Exception {
+        List<String> properties = new ArrayList<>(propertiesBeside(shipped.over(cluster.session.client())));
+        properties.addAll(shipped.pairs());
         String options = "--topic " + TOPIC + " --num-records " + records + " --throughput " + UNTHROTTLED
                 + " --record-size " + RECORD_BYTES
                 + (properties.isEmpty() ? "" : " --command-property " + String.join(" ", properties));

@@ -8,6 +8,7 @@ import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,10 +42,11 @@ public final class LabNotebook {
         identity = journal.identity;
     }
 
-    static List<NotebookPart> parts(Head head, LabJournal journal, ReportRun run) {
+    static List<NotebookPart> parts(Head head, LabJournal journal, ReportRun run, Optional<SloTable> objectives) {
         OutageFindings outages = run.outages();
         LabNotebook notebook = new LabNotebook(journal);
         notebook.head(head);
+        objectives.ifPresent(table -> notebook.markdown(table.markdown().stripTrailing()));
         notebook.brokerSettings(journal.brokerSettings);
         for (int i = 0; i < journal.steps.size(); i++) notebook.step(i + 1, journal.steps.get(i));
         notebook.outages(outages);

@@ -10,7 +10,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -35,6 +37,9 @@ public final class LabOptions {
      * separately or don't affect the result.
      */
     private static final Set<String> COPIED_OPTIONS = workloadOptionsAnd(
+            "--producer-config",
+            "--consumer-config",
+            "--broker-config",
             "--wait-duration",
             "--timeout",
             "--bootstrap-server",
@@ -48,26 +53,40 @@ public final class LabOptions {
             paramLabel = "NAME|FILE",
             defaultValue = "classic",
             description = "Run a built-in scenario or your own scenario file (default: ${DEFAULT-VALUE}). The built-in"
-                + " scenarios are classic, rolling-restart, flapping, pause-leader, lost-majority, slow-follower,"
-                + " coordinator-lost, rebalance-storm, zombie, replace-controller, rolling-upgrade, power-cut-one,"
-                + " power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open and slow-link. See"
-                + " docs/guides/scenarios.md. These scenarios reproduce known Kafka failures: last-replica-standing,"
-                + " late-abort, late-commit, hanging-transaction, disruptive-voter, stale-controller and"
-                + " kill-and-power-cut. See docs/findings/known-failures.md.")
+                    + " scenarios are classic, failover, rolling-restart, flapping, pause-leader, lost-majority,"
+                    + " slow-follower, coordinator-lost, rebalance-storm, zombie, replace-controller, rolling-upgrade,"
+                    + " power-cut-one, power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open and"
+                    + " slow-link. See docs/guides/scenarios.md. These scenarios reproduce known Kafka failures:"
+                    + " last-replica-standing, late-abort, late-commit, hanging-transaction, disruptive-voter,"
+                    + " stale-controller and kill-and-power-cut. See docs/findings/known-failures.md.")
     public String scenarioName;
 
     @Mixin
     public LabSettings settings = new LabSettings();
 
     @Mixin
+    ShippedOptions shipped = new ShippedOptions();
+
+    @HelpLayout.Group("Your settings and objectives")
+    @Option(
+            names = "--slo",
+            split = ",",
+            paramLabel = "OBJECTIVE",
+            converter = OutageObjective.Parser.class,
+            description = "Exit with code 15 if any fault misses one of these comma-separated SLOs, such as stall=5s,"
+                    + " and name the setting to change. The objectives are those of the command outages.")
+    List<OutageObjective> objectives = List.of();
+
+    @Mixin
     public MysteryOptions mystery = new MysteryOptions();
 
+    @HelpLayout.Group("Experiment options")
     @Option(
             names = "--records",
             paramLabel = "N",
             defaultValue = "1000000",
             description = "Send this many 1000-byte records in the load test (default: ${DEFAULT-VALUE}, or 10000 with"
-                    + " --mystery).")
+                    + " --mystery). With 0, the default of the scenario failover, the lab skips the load test.")
     public long records;
 
     @HelpLayout.Group("Cluster options")
@@ -177,7 +196,33 @@ public final class LabOptions {
         records = mystery.loadTestRecords(commandLine, records);
 
         validateReportedRecordOptions();
-        Cli.require(records >= 1 && rate > 0, "--records and --rate must be greater than 0.");
+        Cli.require(records >= 0, "--records must be 0 or more.");
+        Cli.require(rate > 0, "--rate must be greater than 0.");
+        validateDrillOptions(commandLine);
+    }
+
+    private void validateDrillOptions(ParseResult commandLine) {
+        for (String option : List.of("--slo", "--producer-config", "--consumer-config", "--broker-config")) {
+            Cli.require(
+                    !mystery.isEnabled || !commandLine.hasMatchedOption(option),
+                    "A mystery has its own settings and its own verdict. Remove either --mystery or " + option + ".");
+        }
+        Cli.require(
+                producerCommand == null || !commandLine.hasMatchedOption("--producer-config"),
+                "--producer-config applies only to the built-in producer. Remove either it or --producer-command.");
+        Cli.require(
+                consumerCommand == null || !commandLine.hasMatchedOption("--consumer-config"),
+                "--consumer-config applies only to the built-in consumers. Remove either it or --consumer-command.");
+        Cli.require(
+                runtime == RuntimeKind.EMBEDDED || !commandLine.hasMatchedOption("--broker-config"),
+                "--broker-config works only with embedded nodes. Remove either --broker-config or --runtime.");
+    }
+
+    /** Returns the settings of the embedded nodes. */
+    BrokerProperties brokerProperties() {
+        BrokerProperties properties = settings.brokerProperties.properties();
+        shipped.broker.applied().forEach(properties.values::putIfAbsent);
+        return properties;
     }
 
     /** Takes the settings that a scenario declares, unless the command line specifies them. */
@@ -283,6 +328,10 @@ public final class LabOptions {
             }
         }
 
+        if (!objectives.isEmpty()) {
+            command.append(" --slo ")
+                    .append(objectives.stream().map(OutageObjective::text).collect(Collectors.joining(",")));
+        }
         if (settings.flush) {
             command.append(" --flush");
         }

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.lab;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.Map;
@@ -45,6 +46,8 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
     final ScenarioWireFaults wireFaults;
     private volatile int sendErrors;
     private boolean isEndSaid;
+    ShippedFile shipped = ShippedFile.NONE;
+
     /** Is there as soon as its step begins. */
     ProducingClient client;
 
@@ -75,18 +78,31 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         }
     }
 
+    /** Returns nothing for the user's program. */
+    Optional<Map<String, String>> tuning() throws IOException {
+        if (config.program != null) {
+            return Optional.empty();
+        }
+
+        Properties effective = shipped.over(cluster.session.client());
+        effective.put("enable.idempotence", String.valueOf(ProducerFile.isIdempotent(effective, config.acks)));
+        effective.put("acks", config.acks);
+        return Optional.of(ShippedFile.Kind.PRODUCER.tuningIn(effective));
+    }
+
     private void beginOwn() throws Exception {
         double rate = config.rate;
-        Properties file = cluster.session.client();
+        Properties file = shipped.over(cluster.session.client());
         boolean isIdempotent = ProducerFile.isIdempotent(file, config.acks);
         boolean isDefault = config.acks.equals(ProducerFile.acksIn(file).orElse("all"));
         String options = "--rate " + LabJournal.plain(rate) + (isDefault ? "" : " --acks " + config.acks);
-        String command = "resilient-producer " + options + " --ledger ledger.jsonl";
+        String command = "resilient-producer " + options + " --ledger ledger.jsonl" + shipped.asOptions();
         journal.begin(journal.text("producer.title"), command);
         journal.ask("producer.question");
         BuiltInProducer own = new BuiltInProducer(
                 cluster, new BuiltInProducer.Load(TOPIC, rate, ledger, config.acks, isIdempotent, config.isWitnessed));
         own.runId = journal.identity.runId();
+        own.properties = shipped.applied();
         client = own;
         client.start(background);
         String withoutIdempotence = config.acks.equals("all") ? "producer.each-acks-all" : "producer.each-acks-1";

@@ -47,7 +47,7 @@ public final class LabReport extends RunReport {
     private void writeNotebooks(LabNotebook.Head head) {
         List<NotebookPart> parts = new ArrayList<>();
         attempt("notebook.md", () -> {
-            LabNotebook.parts(head, journal, account)
+            LabNotebook.parts(head, journal, account, verdict.slo.map(slo -> slo.table))
                     .forEach(part -> parts.add(part.mapText(common.secrets::hideInOwnText)));
             folder.write("notebook.md", MarkdownNotebook.render(parts));
         });
@@ -83,9 +83,10 @@ public final class LabReport extends RunReport {
         List<String> checks = verdict.headline(journal.words).linesAbove(end.sentence()).stream()
                 .map(Cli::printable)
                 .toList();
+        String objectives = verdict.slo.map(slo -> slo.table.text(width) + "\n").orElse("");
         if (isTerminal) {
-            printTerminalSummary(
-                    "\n" + new LabSummary(journal.words, width, account.incidents()).text(checks) + ending);
+            printTerminalSummary("\n" + new LabSummary(journal.words, width, account.incidents()).text(checks)
+                    + objectives + ending);
             return;
         }
 
@@ -94,6 +95,9 @@ public final class LabReport extends RunReport {
         checks.forEach(common.out::println);
         if (verdict.delivery != null) {
             common.out.println(LabSummary.describeLongestStall(journal.words, verdict.sent));
+        }
+        if (!objectives.isEmpty()) {
+            ("\n" + objectives).lines().forEach(common.out::println);
         }
         ending.lines().forEach(common.out::println);
         if (common.out.checkError()) { // nobody reads the pipe any more

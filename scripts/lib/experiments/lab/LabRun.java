@@ -14,8 +14,11 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.transactions.TransactionVerdict;
+import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -30,6 +33,7 @@ import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.engine.ClientSettings;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabIdentity;
 import scripts.lib.experiments.engine.LabJournal;
@@ -45,6 +49,7 @@ import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
+import scripts.lib.faults.model.Fault;
 import scripts.lib.options.checks.StoredOptions;
 import scripts.lib.steps.createtopic.Creator;
 import scripts.lib.steps.createtopic.TopicLayout;
@@ -127,9 +132,10 @@ public final class LabRun extends RecordedRun {
                 TransactionVerdict.MESSAGES);
     }
 
-    static void expectSteps(StepCount steps, LabScenario scenario, StoredOptions stored) {
+    static void expectSteps(StepCount steps, LabScenario scenario, StoredOptions stored, boolean hasLoadTest) {
         int furtherChecks = (stored.stored == null ? 0 : 1) + (scenario.hasTransactions() ? 1 : 0);
-        steps.expect(SETUP_STEPS, scenario, FINAL_STEPS + furtherChecks);
+        int skipped = hasLoadTest ? 0 : 1;
+        steps.expect(SETUP_STEPS - skipped, scenario, FINAL_STEPS + furtherChecks - skipped);
     }
 
     @Override
@@ -162,6 +168,9 @@ public final class LabRun extends RecordedRun {
         scenario.requireRuntime(runtime, words);
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
         UnusedSettings.report(choice, scenario, common);
+        choice.shipped.readFiles();
+        verdict.hasLoadTest = choice.records > 0;
+        verdict.objectives = choice.objectives;
 
         ProgramCommand userProducer = choice.userProducer();
         ProgramCommand userGroup = choice.userGroup();
@@ -179,10 +188,12 @@ public final class LabRun extends RecordedRun {
         }
 
         // An embedded cluster replaces the user's file with its own.
-        Properties file = runtime == RuntimeKind.EMBEDDED ? new Properties() : common.fileProperties();
+        Properties connection = runtime == RuntimeKind.EMBEDDED ? new Properties() : common.fileProperties();
+        Properties file = choice.shipped.producer.over(connection);
         LabClients.checkProducers(file);
         if (userGroup == null) {
-            LabClients.checkGroup(file);
+            LabClients.checkGroup(connection);
+            new GroupSettings().follow(choice.shipped.consumer.over(connection), option -> false);
         }
         verdict.loadAcks = ProducerFile.acksIn(file).orElse(LabLoadTest.DEFAULT_ACKS);
 
@@ -196,9 +207,22 @@ public final class LabRun extends RecordedRun {
     }
 
     private LabScenario readScenario(Messages words, ClusterRoles roles) {
-        return riddle == null
-                ? LabScenario.draft(choice.scenarioName, words, roles)
-                : LabMystery.scenario(riddle, words, roles);
+        if (riddle != null) {
+            return LabMystery.scenario(riddle, words, roles);
+        }
+
+        // A kill command without {mode} can't tell one fault from another.
+        LabScenario read = LabScenario.draft(choice.scenarioName, words, roles);
+        if (isDrill()
+                && choice.isExternal()
+                && !String.valueOf(choice.killCommand).contains("{mode}")) {
+            verdict.skippedFaults = read.leaveOut(fault -> fault.effect != Fault.Effect.CRASH);
+        }
+        return read;
+    }
+
+    private boolean isDrill() {
+        return choice.scenarioName.equals(LabScenario.FAILOVER);
     }
 
     /** Throws {@link Cli.Exit} if the cluster won't have what the scenario needs. */
@@ -260,7 +284,7 @@ public final class LabRun extends RecordedRun {
     private ProcessCluster embeddedCluster(Messages words) {
         ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
                 .require(scenario.settings.clusterRequest(choice.settings.kafka));
-        embedded.brokerProperties = choice.settings.brokerProperties.properties();
+        embedded.brokerProperties = choice.brokerProperties();
         if (choice.settings.batchReplication) {
             embedded.batchReplication();
         }
@@ -283,7 +307,7 @@ public final class LabRun extends RecordedRun {
         if (screen.width() != TerminalWidth.NO_LIMIT) {
             journal.useTerminal();
         }
-        expectSteps(journal.plan, scenario, choice.storedOptions);
+        expectSteps(journal.plan, scenario, choice.storedOptions, verdict.hasLoadTest);
 
         // In a mystery, the number of steps would be a hint about the fault.
         if (riddle == null) {
@@ -300,6 +324,7 @@ public final class LabRun extends RecordedRun {
         verdict.acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
         var config = new LabProducer.Config(userProducer, choice.rate, verdict.acks, scenario.needsWitness());
         producer = new LabProducer(rig, config, folder.file("ledger.jsonl"), background);
+        producer.shipped = choice.shipped.producer;
         producer.onStop = sent -> {
             verdict.sent = sent;
             verdict.program = producer.report();
@@ -308,6 +333,8 @@ public final class LabRun extends RecordedRun {
 
         consumers = new LabConsumers(rig, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
         consumers.usesProcesses = !isTrial;
+        consumers.shipped = choice.shipped.consumer;
+        consumers.mayShortenSession = !isDrill() && consumers.shipped.path().isEmpty();
         transactions = new LabTransactions(cluster, journal, folder);
     }
 
@@ -316,13 +343,32 @@ public final class LabRun extends RecordedRun {
         scenario = readScenario(journal.words, cluster.roles());
         scenario.checkNodes(cluster.roles());
         scenario.requireValid(common);
-        expectSteps(journal.plan, scenario, choice.storedOptions);
+        expectSteps(journal.plan, scenario, choice.storedOptions, verdict.hasLoadTest);
         if (dashboard != null) {
             dashboard.watch(cluster, background);
             rig.watch().quorumListener = dashboard::showVoters;
             dashboard.plan(journal.plan.total());
         }
+        journal.clientSettings = new ClientSettings(producer.tuning(), consumers.tuning());
         SetupReporter.report(journal, scenario, cluster, choice.rate);
+        choice.shipped.files().forEach(file -> file.describe(journal.words).forEach(journal::line));
+        reportUntested();
+    }
+
+    private void reportUntested() {
+        if (!verdict.skippedFaults.isEmpty()) {
+            String faults = String.join(", ", verdict.skippedFaults);
+            reportUnchecked("fault", faults, journal.text("failover.skipped", faults));
+        }
+        if (verdict.isGroupOwn && !choice.objectives.isEmpty()) {
+            reportUnchecked("stall", "consumers", journal.text("slo.own-consumers"));
+        }
+    }
+
+    private void reportUnchecked(String kind, String subject, String sentence) {
+        journal.line(sentence);
+        journal.emit("unchecked", "kind", kind, "subject", subject, "text", sentence);
+        verdict.unchecked.add(sentence);
     }
 
     @Override
@@ -337,8 +383,10 @@ public final class LabRun extends RecordedRun {
     protected void setUp() throws Exception {
         verdict.checkAdvice = isClusterLeft() && !isTrial ? CheckAdvice.SHOWN : CheckAdvice.OMITTED;
         createTopics();
-        rig.watch().pollRarely();
-        new LabLoadTest(cluster, journal, folder).run(choice.records);
+        if (verdict.hasLoadTest) {
+            rig.watch().pollRarely();
+            new LabLoadTest(cluster, journal, folder).run(choice.records, choice.shipped.producer);
+        }
         rig.watch().pollClosely();
 
         consumers.leaveOutEarlierRecords();
@@ -431,6 +479,12 @@ public final class LabRun extends RecordedRun {
     protected void afterChecks() throws InterruptedException {
         if (evidence != null && verdict.hasAnswer()) {
             evidence.emit(transactions.history, verdict, List.of(producer.wireFaults, transactions.wireFaults));
+        }
+        if (!choice.objectives.isEmpty()) {
+            OutageFindings outages =
+                    OutageAnalysis.of(folder.file("events.jsonl").toFile());
+            verdict.slo = Optional.of(new SloResult(outages, choice.objectives, journal));
+            verdict.slo.get().emit();
         }
         if (mystery != null) {
             mystery.gradeAnswers(verdict, notebookRun().command());

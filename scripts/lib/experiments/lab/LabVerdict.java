@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.analysis.report.Headline;
 import scripts.lib.analysis.report.RunAdvice;
 import scripts.lib.analysis.report.Severity;
@@ -51,6 +52,16 @@ public final class LabVerdict extends RunVerdict {
 
     String scenarioName = "";
 
+    boolean hasLoadTest = true;
+
+    /** The keywords of the scenario's faults that the user's commands can't inject. */
+    List<String> skippedFaults = List.of();
+
+    List<OutageObjective> objectives = List.of();
+
+    /** This is empty if there are no objectives, or if the run ended before they were checked. */
+    Optional<SloResult> slo = Optional.empty();
+
     /** The names of the nodes on which the user's kill command had no visible effect. */
     Optional<String> unaffectedNodes = Optional.empty();
 
@@ -93,8 +104,9 @@ public final class LabVerdict extends RunVerdict {
         Map<String, Boolean> conditions = new LinkedHashMap<>();
         expectations.forEach(result -> conditions.merge(result.condition(), result.isMet(), Boolean::logicalAnd));
 
-        boolean isUnfinished = isAborted() || !isAnswered();
-        int otherExitCode = failures.isEmpty() && rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED;
+        boolean isUnfinished = isAborted() || !isAnswered() || sloResult() == Result.INCOMPLETE;
+        boolean isMet = failures.isEmpty() && rightAnswers() == answers.size() && sloResult() != Result.FAIL;
+        int otherExitCode = isMet ? Cli.OK : Cli.MISSED;
         return new RunResult(
                 scenarioName, checks, Set.of(), conditions, List.copyOf(unchecked), isUnfinished, otherExitCode);
     }
@@ -109,6 +121,21 @@ public final class LabVerdict extends RunVerdict {
         return runResult().exitCode();
     }
 
+    private Result sloResult() {
+        return slo.map(SloResult::result).orElse(objectives.isEmpty() ? Result.PASS : Result.INCOMPLETE);
+    }
+
+    /** Returns true if the checks and the user's programs have passed, so that the SLOs decide the verdict. */
+    private boolean isDecidedBySlo() {
+        RunResult run = runResult();
+        return slo.isPresent()
+                && !isAborted()
+                && isAnswered()
+                && failures.isEmpty()
+                && !run.hasFailed()
+                && run.checks().stream().allMatch(check -> check.result() == Result.PASS);
+    }
+
     private boolean isAborted() {
         return hasBrokenOff || scenarioFailure.isPresent();
     }
@@ -120,7 +147,7 @@ public final class LabVerdict extends RunVerdict {
 
     @Override
     protected boolean needsClusterData(int exitCode) {
-        return super.needsClusterData(exitCode) && !isOnlyMisread();
+        return super.needsClusterData(exitCode) && !isOnlyMisread() && !isDecidedBySlo();
     }
 
     long rightAnswers() {
@@ -159,12 +186,16 @@ public final class LabVerdict extends RunVerdict {
     }
 
     private boolean isAnswered() {
-        return delivery != null && group != null && load != null;
+        return delivery != null && group != null && (load != null || !hasLoadTest);
     }
 
     @Override
     public String sentence(Messages words, LabFolder folder) {
-        return (describeRun(words, folder) + "\n" + String.join(" ", unchecked)).strip();
+        String text = isDecidedBySlo() ? slo.orElseThrow().message() : describeRun(words, folder);
+        if (!isDecidedBySlo() && slo.isPresent() && !isAborted()) {
+            text += "\n" + String.join("\n", slo.get().details());
+        }
+        return (text + "\n" + String.join(" ", unchecked)).strip();
     }
 
     private String describeRun(Messages words, LabFolder folder) {
@@ -277,8 +308,13 @@ public final class LabVerdict extends RunVerdict {
         }
         if (load != null) junit.add("load", load);
         if (replicas != null) replicas.addTo(junit);
+        slo.ifPresentOrElse(
+                result -> result.addTo(junit),
+                () -> objectives.forEach(objective -> junit.addError("outages.the run", objective.text(), ended)));
+        skippedFaults.forEach(fault ->
+                junit.addSkipped(new JUnitReport.TestCase("lab.fault", fault), "The kill command has no {mode}."));
         JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run completed");
-        if (isAborted() || result() == Result.INCOMPLETE) {
+        if (isAborted() || (result() == Result.INCOMPLETE && !isDecidedBySlo())) {
             junit.addError(question, ended);
         } else {
             junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
@@ -292,7 +328,9 @@ public final class LabVerdict extends RunVerdict {
         questions.addAll(JUnitReport.testCases(
                 subjectOfGroup(),
                 isGroupOwn ? EnumSet.allOf(ConsumerAnomaly.class) : EnumSet.allOf(ProcessingAnomaly.class)));
-        questions.addAll(DeliveryTestCases.forLoad("load", LabLoadTest.TOPIC));
+        if (hasLoadTest) {
+            questions.addAll(DeliveryTestCases.forLoad("load", LabLoadTest.TOPIC));
+        }
         questions.add(ReplicaVerdict.QUESTION);
         return questions;
     }
@@ -333,7 +371,7 @@ public final class LabVerdict extends RunVerdict {
             json.with("unchecked", List.copyOf(unchecked));
         }
         if (load != null) json.with("load", loadFields(words));
-        if (delivery != null && load != null) json.with("totalLost", totalLost());
+        if (delivery != null && (load != null || !hasLoadTest)) json.with("totalLost", totalLost());
         if (!answers.isEmpty())
             json.with(
                     "answers",

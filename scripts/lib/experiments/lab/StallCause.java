@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -8,12 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
-import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.faults.model.Fault.Effect;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /**
- * Explains the longest phase of an outage's longest write stall. A phase says only what the writes waited for. A
+ * Explains a phase of an outage's longest stall. A phase says only what the records waited for. A
  * timeout is named as the cause only if the events rule out the other reasons for that phase.
  */
 enum StallCause {
@@ -29,15 +29,11 @@ enum StallCause {
     OVERLAPPING_FAULTS("conclusion.overlap", "change.overlap"),
     UNEXPLAINED_REPLICAS("conclusion.replicas", "change.unknown"),
     REQUEST_TIMEOUT("conclusion.ack", "change.ack"),
+    CONSUMERS_REQUEST_TIMEOUT("conclusion.response", "change.fetch"),
+    MEMBER_SESSION_TIMEOUT("conclusion.response", "change.member"),
     UNEXPLAINED_RESPONSE("conclusion.response", "change.unknown"),
     AFTER_RECOVERY("conclusion.later", "change.later"),
     NOT_ENDED("conclusion.open", "change.open");
-
-    private static final Map<Timeouts, Duration> SESSION_TIMEOUTS =
-            Map.of(Timeouts.DEFAULT, Duration.ofSeconds(9), Timeouts.FAST, Duration.ofSeconds(3));
-
-    /** The session timeout doesn't explain a phase that is more than this many times as long. */
-    private static final int MAX_SESSION_TIMEOUTS_PER_PHASE = 2;
 
     final String descriptionKey;
     final String adviceKey;
@@ -47,9 +43,24 @@ enum StallCause {
         this.adviceKey = adviceKey;
     }
 
+    Optional<GoverningSetting> setting() {
+        return Optional.ofNullable(
+                switch (this) {
+                    case FETCH_TIMEOUT -> GoverningSetting.QUORUM_FETCH;
+                    case SESSION_TIMEOUT -> GoverningSetting.BROKER_SESSION;
+                    case REPLICA_LAG_TIMEOUT -> GoverningSetting.REPLICA_LAG;
+                    case REQUEST_TIMEOUT -> GoverningSetting.PRODUCER_REQUEST;
+                    case CONSUMERS_REQUEST_TIMEOUT -> GoverningSetting.CONSUMER_REQUEST;
+                    case MEMBER_SESSION_TIMEOUT -> GoverningSetting.CONSUMER_SESSION;
+                    default -> null;
+                });
+    }
+
     /** Returns true if the cause is one of the broker settings that {@code --timeouts fast} shortens. */
     boolean isBrokerTimeout() {
-        return this == FETCH_TIMEOUT || this == SESSION_TIMEOUT || this == REPLICA_LAG_TIMEOUT;
+        return setting()
+                .filter(setting -> setting.owner == ShippedFile.Kind.BROKER)
+                .isPresent();
     }
 
     static Gap.Phase longestPhase(Gap gap) {
@@ -58,23 +69,57 @@ enum StallCause {
     }
 
     /**
+     * Explains the longest phase of the longest write stall.
+     *
      * @param outage an outage that stalled a partition
      * @param all every outage of the run
-     * @param timeouts the cluster's timeouts, or empty if they are unknown
      */
-    static StallCause of(Outage outage, List<Outage> all, Optional<Timeouts> timeouts) {
+    static StallCause of(Outage outage, List<Outage> all, LabJournal run) {
+        return ofWrites(longestPhase(outage.worst()), outage, all, run);
+    }
+
+    static StallCause ofWrites(Gap.Phase phase, Outage outage, List<Outage> all, LabJournal run) {
         if (outage.isWorstALaterWait()) {
             return AFTER_RECOVERY;
         }
 
-        return switch (longestPhase(outage.worst())) {
+        return switch (phase) {
             case BEFORE -> BEFORE_FAULT;
             case QUORUM -> ofLostQuorum(outage, all);
             case ELECT -> ofElection(outage, all);
-            case LEAD -> ofFailover(outage, all, timeouts);
+            case LEAD -> ofFailover(outage, all, run);
             case OPEN -> outage.hasRemark(Outage.Note.NO_QUORUM) ? NO_QUORUM_AT_END : NOT_ENDED;
-            case ACK, COMMIT, OWNER, RECORD -> ofResponse(outage, all);
+            case ACK, COMMIT, OWNER, RECORD -> ofResponse(outage, all, run);
         };
+    }
+
+    /** A consumer's fetch or commit waits for a silent node, although the cluster has already replaced that node. */
+    static StallCause ofConsumers(Gap.Phase phase, Gap stall, Outage outage, List<Outage> all, LabJournal run) {
+        Instant replaced = outage.moments().led();
+        boolean isTimedOut = (phase == Gap.Phase.COMMIT || phase == Gap.Phase.RECORD)
+                && outage.fault().first().has(Effect.UNRESPONSIVE)
+                && replaced != null
+                && !isRevertedBy(replaced, outage)
+                && all.stream().noneMatch(other -> other != outage && isActiveUntil(stall.to(), other, stall))
+                && GoverningSetting.CONSUMER_REQUEST.canExplain(phaseMs(phase, stall), run);
+        return isTimedOut ? CONSUMERS_REQUEST_TIMEOUT : UNEXPLAINED_RESPONSE;
+    }
+
+    /**
+     * The group notices a killed or paused member by its session timeout. Only the classic protocol has the setting.
+     */
+    static StallCause ofFailedMember(double stallMs, OutageFindings findings, LabJournal run) {
+        GoverningSetting session = GoverningSetting.CONSUMER_SESSION;
+        boolean isClassic = run.clientSettings
+                .consumers()
+                .filter(settings -> !"consumer".equalsIgnoreCase(settings.get("group.protocol")))
+                .isPresent();
+        boolean isTimedOut = isClassic
+                && findings.longestGroupStallMs() >= Math.floor(stallMs)
+                && findings.unattributed().stream().noneMatch(write -> 2 * write.ms() > stallMs)
+                && session.valueIn(run).filter(ms -> 2 * stallMs >= ms).isPresent()
+                && session.canExplain(stallMs, run);
+        return isTimedOut ? MEMBER_SESSION_TIMEOUT : UNEXPLAINED_RESPONSE;
     }
 
     private static StallCause ofLostQuorum(Outage outage, List<Outage> all) {
@@ -99,7 +144,7 @@ enum StallCause {
         return isTimedOut ? FETCH_TIMEOUT : UNEXPLAINED_ELECTION;
     }
 
-    private static StallCause ofFailover(Outage outage, List<Outage> all, Optional<Timeouts> timeouts) {
+    private static StallCause ofFailover(Outage outage, List<Outage> all, LabJournal run) {
         Instant end = endOf(Gap.Phase.LEAD, outage.worst());
         if (hasOverlap(end, outage, all) && all.stream().anyMatch(other -> isRevertedDuring(end, other, outage))) {
             return OVERLAPPING_FAULTS;
@@ -114,9 +159,7 @@ enum StallCause {
         }
 
         double failoverMs = phaseMs(Gap.Phase.LEAD, outage.worst());
-        boolean fitsSessionTimeout = timeouts.map(SESSION_TIMEOUTS::get)
-                .map(timeout -> failoverMs <= MAX_SESSION_TIMEOUTS_PER_PHASE * timeout.toMillis())
-                .orElse(true);
+        boolean fitsSessionTimeout = GoverningSetting.BROKER_SESSION.canExplain(failoverMs, run);
         return isDetectedByTimeout(fault) && fitsSessionTimeout ? SESSION_TIMEOUT : UNEXPLAINED_REPLICAS;
     }
 
@@ -131,7 +174,7 @@ enum StallCause {
     }
 
     /** The client's timeout is the cause only if a new leader was ready while the client waited for the old one. */
-    private static StallCause ofResponse(Outage outage, List<Outage> all) {
+    private static StallCause ofResponse(Outage outage, List<Outage> all, LabJournal run) {
         Integer movedPartitions = outage.fault().moved();
         boolean hadNewLeader = movedPartitions != null
                 && movedPartitions > 0
@@ -140,7 +183,8 @@ enum StallCause {
 
         boolean isTimedOut = hadNewLeader
                 && outage.fault().first().has(Effect.UNRESPONSIVE)
-                && !hasOverlap(outage.worst().to(), outage, all);
+                && !hasOverlap(outage.worst().to(), outage, all)
+                && GoverningSetting.PRODUCER_REQUEST.canExplain(phaseMs(Gap.Phase.ACK, outage.worst()), run);
         return isTimedOut ? REQUEST_TIMEOUT : UNEXPLAINED_RESPONSE;
     }
 

@@ -11,7 +11,11 @@ import java.nio.file.*;
 import java.nio.file.NoSuchFileException;
 import java.util.*;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.regex.Matcher;
@@ -33,8 +37,12 @@ import scripts.lib.steps.killnode.RuntimeKind;
  * (docs/guides/scenarios.md). The built-in ones are such texts in scenarios/; {@link ScenarioRun} carries them out.
  */
 public final class LabScenario {
+    /** This scenario tests the user's settings, and adapts to the faults that a cluster allows. */
+    public static final String FAILOVER = "failover";
+
     public static final List<String> BUILT_IN = List.of(
             "classic",
+            FAILOVER,
             "rolling-restart",
             "flapping",
             "pause-leader",
@@ -129,6 +137,21 @@ public final class LabScenario {
         for (ScenarioAction action : actions) {
             if (action.affectsMembers()) throw new Cli.Exit(2, words.text("program-group.member", action.keyword()));
         }
+    }
+
+    /** Removes these faults, each with the actions before the next fault. Returns their distinct keywords. */
+    public List<String> leaveOut(Predicate<Fault> isLeftOut) {
+        Set<String> keywords = new LinkedHashSet<>();
+        boolean isRemoving = false;
+        for (Iterator<ScenarioAction> each = actions.iterator(); each.hasNext(); ) {
+            Optional<Fault> fault = each.next().fault();
+            isRemoving = fault.map(isLeftOut::test).orElse(isRemoving);
+            if (isRemoving) {
+                fault.ifPresent(removed -> keywords.add(removed.keyword()));
+                each.remove();
+            }
+        }
+        return List.copyOf(keywords);
     }
 
     /** Adds an error for each action that the command doesn't support. */

@@ -73,6 +73,7 @@ final class ScenarioReader {
         registerAction("heal", this::parseHeal);
         registerAction("start", this::parseStart);
         registerAction("add-member", ScenarioReader::newAction);
+        registerAction("balance-leaders", ScenarioReader::newAction);
         registerAction("await", ScenarioReader::parseAwait);
         registerAction("wait", ScenarioReader::parseWait);
         registerAction("probe", ScenarioReader::newAction);

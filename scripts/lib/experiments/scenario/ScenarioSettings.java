@@ -21,7 +21,7 @@ public final class ScenarioSettings {
             "brokers", new Syntax(NODE_COUNT, "a number from 1 to 9"),
             "controllers", new Syntax(NODE_COUNT, "a number from 1 to 9"),
             "timeouts", new Syntax("default|fast", "default or fast"),
-            "records", new Syntax("[1-9]\\d{0,11}", "a positive whole number"),
+            "records", new Syntax("0|[1-9]\\d{0,11}", "a whole number"),
             "rate", new Syntax("[1-9]\\d{0,5}", "a whole number from 1 to 999999"),
             "acks", new Syntax("1|all", "1 or all")));
 

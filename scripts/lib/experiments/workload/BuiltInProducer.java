@@ -55,6 +55,9 @@ public final class BuiltInProducer implements ProducingClient {
     /** The prefix of every record key. If it is null, resilient-producer generates one. */
     public String runId;
 
+    /** These properties replace those of the cluster's connection. */
+    public Map<String, String> properties = Map.of();
+
     private final ExperimentCluster cluster;
     private final Load load;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -72,8 +75,8 @@ public final class BuiltInProducer implements ProducingClient {
     @Override
     public void start(ExecutorService background) throws Exception {
         Session connection = cluster.connection("resilient-producer", cluster.err(), cluster.session.listener());
-        Map<String, String> overrides =
-                new HashMap<>(Map.of("acks", load.acks, "enable.idempotence", String.valueOf(load.isIdempotent)));
+        Map<String, String> overrides = new HashMap<>(properties);
+        overrides.putAll(Map.of("acks", load.acks, "enable.idempotence", String.valueOf(load.isIdempotent)));
         if (load.isWitnessed) {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
             overrides.put("security.protocol", ClusterWitness.clientProtocol(cluster));

@@ -8,6 +8,7 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +178,8 @@ class LabConclusionTest {
     private static String conclusion(List<Outage> outages, Timeouts timeouts) {
         LabJournal journal = journal("en");
         journal.timeouts = Optional.of(timeouts);
+        journal.brokerSettings =
+                timeouts == Timeouts.FAST ? Map.of(SESSION_TIMEOUT, "3000") : Map.of("num.partitions", "8");
         return new LabConclusion(journal).toMarkdown(outages);
     }
 

@@ -26,7 +26,7 @@ class LabDashboardTest {
 
         try (LabDashboard dashboard = new LabDashboard(directory, 0)) {
             StepCount steps = new StepCount();
-            LabRun.expectSteps(steps, classic, new StoredOptions());
+            LabRun.expectSteps(steps, classic, new StoredOptions(), true);
             dashboard.plan(steps.total());
             try (InputStream page = URI.create(dashboard.address()).toURL().openStream()) {
                 assertTrue(new String(page.readAllBytes(), UTF_8).contains(">Step 1 of 19: Boot the cluster<"));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.report.ReportPage;
@@ -49,7 +50,8 @@ class LabIdentityTest {
             LabJournal journal = journal(language);
             LabNotebook.Head header =
                     new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
-            String notebook = MarkdownNotebook.render(LabNotebook.parts(header, journal, ReportRun.ofEnded(directory)));
+            String notebook = MarkdownNotebook.render(
+                    LabNotebook.parts(header, journal, ReportRun.ofEnded(directory), Optional.empty()));
 
             for (String expected : List.of("Ann", "20261222T101112123456", "lab-7")) {
                 assertTrue(notebook.contains(expected), notebook);

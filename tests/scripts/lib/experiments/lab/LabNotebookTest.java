@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +61,7 @@ class LabNotebookTest {
         journal.end("It is in `test_topic`, and in __consumer_offsets. " + FORGED);
         LabNotebook.Run run = new LabNotebook.Run(FORGED, "lab --scenario " + FORGED, false, 3);
         LabNotebook.Head head = new LabNotebook.Head(run, "INCOMPLETE: " + FORGED, FORGED, false);
-        List<NotebookPart> parts = LabNotebook.parts(head, journal, ReportRun.ofEnded(folder));
+        List<NotebookPart> parts = LabNotebook.parts(head, journal, ReportRun.ofEnded(folder), Optional.empty());
         String notebook = MarkdownNotebook.render(parts);
         List<String> headings =
                 notebook.lines().filter(line -> line.startsWith("#")).toList();
@@ -78,7 +79,8 @@ class LabNotebookTest {
         LabNotebook.Head head =
                 new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
 
-        String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
+        String notebook =
+                MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder), Optional.empty()));
 
         assertTrue(notebook.contains("differed from Kafka's defaults: `replica.fetch.wait.max.ms=25`."), notebook);
     }
@@ -95,7 +97,8 @@ class LabNotebookTest {
         run.readNew();
         LabNotebook.Head head =
                 new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
-        Map<String, Object> notebook = JSON.std.mapFrom(JupyterNotebook.render(LabNotebook.parts(head, journal, run)));
+        Map<String, Object> notebook =
+                JSON.std.mapFrom(JupyterNotebook.render(LabNotebook.parts(head, journal, run, Optional.empty())));
         assertEquals(List.of(4, 5), List.of(notebook.get("nbformat"), notebook.get("nbformat_minor")));
         List<Map<String, Object>> cells = cells(notebook);
         Map<String, Object> create = cells.stream()

@@ -18,7 +18,7 @@ class LabPlanTest {
 
     @BeforeEach
     void planTheClassicLab() {
-        LabRun.expectSteps(plan, LabScenario.of("classic", ENGLISH, ClusterRoles.CLASSIC), new StoredOptions());
+        LabRun.expectSteps(plan, LabScenario.of("classic", ENGLISH, ClusterRoles.CLASSIC), new StoredOptions(), true);
     }
 
     @Test

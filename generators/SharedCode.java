@@ -33,6 +33,7 @@ final class SharedCode {
 
     private final Map<String, Original> copied = new TreeMap<>();
     private final Map<String, Original> stepTypes = new TreeMap<>();
+    private final Set<String> taken = new HashSet<>(Set.of(INLINED));
     private final Names used = new Names();
     private final Set<String> wantedTypes = new HashSet<>(Set.of(INLINED));
 
@@ -90,6 +91,15 @@ final class SharedCode {
         return stepTypes.get(name).asNestedClass();
     }
 
+    /** Returns a shared type as a nested class, and leaves it out of {@link #text}. */
+    String take(String name) throws BadSourceException {
+        if (!copied.containsKey(name) || !taken.add(name)) {
+            throw new BadSourceException(
+                    "An outline lists the shared class " + name + ", which is unused or listed twice.");
+        }
+        return copied.get(name).asNestedClass();
+    }
+
     /** The requests and the rules come first, because they are a part of the script's job. */
     String text() {
         return section("Requests to the nodes and the quorum, from " + REQUESTS, classesIn(REQUESTS::equals))
@@ -106,7 +116,7 @@ final class SharedCode {
 
     private String classesIn(Predicate<Path> isWantedDirectory) {
         return copied.values().stream()
-                .filter(original -> !original.name.equals(INLINED))
+                .filter(original -> !taken.contains(original.name))
                 .filter(original ->
                         isWantedDirectory.test(original.source.file().getParent()))
                 .map(Original::asNestedClass)

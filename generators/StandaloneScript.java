@@ -19,6 +19,9 @@ record StandaloneScript(String name, Path directory) {
     private static final String COMMAND_SUFFIX = "Command.java";
     private static final String OUTLINE = "outline.txt";
 
+    /** This prefix lets an outline place a shared class among the step's own. */
+    private static final String SHARED = "shared ";
+
     private static final String READING_ADVICE = """
          *
          * <p>After the script's own code come the Kafka rules and requests that it uses. You can stop reading at
@@ -51,7 +54,7 @@ record StandaloneScript(String name, Path directory) {
         List<String> outline = readOutline();
         List<JavaSource> own = new ArrayList<>(List.of(command));
         for (String line : outline) {
-            if (!line.endsWith(":") && !line.equals(command.name())) {
+            if (isOwnType(line) && !line.equals(command.name())) {
                 own.add(JavaSource.read(directory.resolve(line + ".java")));
             }
         }
@@ -68,6 +71,8 @@ record StandaloneScript(String name, Path directory) {
                 code.append("\n\n// ---- ").append(line, 0, line.length() - 1).append(" ----\n");
             } else if (line.equals(command.name())) {
                 code.append(command.body().substring(cut));
+            } else if (line.startsWith(SHARED)) {
+                code.append(shared.take(line.substring(SHARED.length())));
             } else {
                 code.append(shared.stepType(line));
             }
@@ -78,6 +83,10 @@ record StandaloneScript(String name, Path directory) {
         String body = (code + shared.text()).replaceAll("\\b" + command.name() + "\\b", name);
         return header(all) + "\npackage scripts;\n\n" + ScriptImports.merge(command, all, shared.usedNames()) + "\n"
                 + body + "\n}\n";
+    }
+
+    private static boolean isOwnType(String line) {
+        return !line.endsWith(":") && !line.startsWith(SHARED);
     }
 
     /**
@@ -98,7 +107,7 @@ record StandaloneScript(String name, Path directory) {
                     .forEach(file -> unlisted.add(file.replace(".java", "")));
         }
         for (String line : lines) {
-            if (!line.endsWith(":") && !unlisted.remove(line)) {
+            if (isOwnType(line) && !unlisted.remove(line)) {
                 throw new BadSourceException(outline + " lists " + line + ", which is missing or listed twice.");
             }
         }

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: cd58e71f
+// The formatter notices an edit by this checksum: c1a3a0e6
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -291,493 +291,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    // ---- The engine ----
-
-    /** Injects faults into the nodes of one cluster, and reverts them. */
-    public static final class Injector {
-        private static final int RETRY_INTERVAL_MS = 200;
-
-        /** Each node gets a thread, because it may wait for a user's command or for a Docker engine that hangs. */
-        private static final Executor NEW_THREAD = task -> new Thread(task).start();
-
-        private final NodeRuntime runtime;
-        private final Clients clients;
-        private final List<Target> affected = new CopyOnWriteArrayList<>();
-
-        Injector(NodeRuntime runtime, Clients clients) {
-            this.runtime = runtime;
-            this.clients = clients;
-        }
-
-        public Injection inject(FaultRequest fault, Listener listener) throws Exception {
-            Plan plan = plan(fault);
-            runtime.require(fault.mode());
-            plan.requireAllowed();
-            listener.beforeFault(plan);
-            if (runtime.kind() == RuntimeKind.EXTERNAL) {
-                return injectAndConfirm(plan, listener);
-            }
-
-            List<Done> all = new ArrayList<>();
-            for (Target node : plan.nodes()) {
-                affected.add(node);
-                Done done = new Done(node, runtime.fault(node, fault.mode()));
-                all.add(done);
-                listener.onFault(plan, done);
-            }
-            return new Injection(plan, all, Duration.ZERO);
-        }
-
-        /** A command's exit code proves nothing, so its fault is reported only after the wait for evidence. */
-        private Injection injectAndConfirm(Plan plan, Listener listener) throws Exception {
-            Map<Target, Instant> commands = new LinkedHashMap<>();
-            List<Done> all = new ArrayList<>();
-            EffectWatch watch = new EffectWatch(clients, plan);
-            try (watch) {
-                watch.start();
-                for (Target node : plan.nodes()) {
-                    affected.add(node);
-                    commands.put(node, runtime.fault(node, plan.fault().mode()));
-                }
-                return new Injection(plan, all, watch.await(plan.fault().effectTimeout()));
-            } finally {
-                commands.forEach((node, at) -> all.add(new Done(node, at, watch.isAffected(node))));
-                all.forEach(done -> listener.onFault(plan, done));
-            }
-        }
-
-        /** Plans a fault for a dry run. Without any command, an external cluster gets only the forecast. */
-        public Plan preview(FaultRequest fault) throws Exception {
-            Plan plan = plan(fault);
-            if (runtime.canAct()) {
-                runtime.require(fault.mode());
-            }
-            return plan;
-        }
-
-        Plan plan(FaultRequest fault) throws Exception {
-            List<Target> known = runtime.nodes();
-            List<Target> nodes = select(known, fault.targets());
-            for (Target node : nodes) {
-                runtime.requireControl(node);
-                runtime.requirePossible(node, fault);
-                if (node.state() == Target.State.DOWN || node.state() == fault.mode().lastingState) {
-                    String advice = "To restore it, run './jbang start-node " + node.id() + "'.";
-                    throw new Exit(FAILED, node.name() + " is already " + node.state() + ". " + advice);
-                }
-            }
-            return new Planner(clientsFor(known), known, runtime.linkFaults()).plan(fault, nodes);
-        }
-
-        /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
-        public void restore(List<Target> nodes, Listener listener) {
-            var attempts = nodes.stream()
-                    .map(node -> CompletableFuture.supplyAsync(() -> tryToRestore(node, listener), NEW_THREAD))
-                    .toList();
-            var failures = attempts.stream()
-                    .flatMap(attempt -> attempt.join().stream())
-                    .toList();
-            if (!failures.isEmpty()) {
-                String message = failures.stream().map(Exit::getMessage).collect(joining(" "));
-                throw new Exit(failures.get(0).code, message);
-            }
-        }
-
-        private Optional<Exit> tryToRestore(Target node, Listener listener) {
-            String outcome = " couldn't be restored. ";
-            try {
-                Instant at = runtime.restore(node);
-                outcome = " was restored, but an error followed. ";
-                listener.onRestored(new Done(node, at));
-                return Optional.empty();
-            } catch (Exception e) {
-                Exit exit = Failures.toExit(e, clients.clusterName());
-                return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
-            }
-        }
-
-        /** Returns true if the runtime shows that too few voters are running for a broker to finish starting. */
-        boolean lacksVoters() throws Exception {
-            boolean knowsAllNodes = runtime.kind() != RuntimeKind.EXTERNAL && !(runtime instanceof OtherContainers);
-            List<Target> voters = knowsAllNodes
-                    ? runtime.nodes().stream().filter(Target::isVoter).toList()
-                    : List.of();
-            long down = voters.stream()
-                    .filter(node -> node.state() == Target.State.DOWN)
-                    .count();
-            return !voters.isEmpty() && down * 2 >= voters.size();
-        }
-
-        /**
-         * Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow.
-         */
-        void awaitRejoining(List<Target> nodes) throws Exception {
-            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
-            List<Target> maybeHidden = nodes.stream()
-                    .filter(node -> isExternal && !node.isBroker())
-                    .toList();
-            awaitResponses(
-                    nodes.stream().filter(node -> !maybeHidden.contains(node)).toList());
-
-            // A node without known roles may have a guessed ID.
-            List<Target> identified = nodes.stream()
-                    .filter(node -> isExternal || !node.roles().isEmpty())
-                    .toList();
-            if (!identified.isEmpty()) {
-                Rejoining rejoining = new Rejoining(isExternal ? clients : clientsFor(runtime.nodes()), identified);
-                if (!rejoining.await() && !maybeHidden.isEmpty()) {
-                    awaitResponses(maybeHidden);
-                    rejoining.await();
-                }
-            }
-        }
-
-        /** A broker starts to respond once it is registered and unfenced. */
-        public void awaitResponses(List<Target> nodes) throws Exception {
-            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
-            for (Target node : nodes) {
-                while (!isBack(node, deadlineNanos)) {
-                    runtime.requireAlive(node);
-                    Await.pauseBefore(
-                            deadlineNanos,
-                            node.name() + " to serve this client. A broker can't finish starting without a quorum. For"
-                                    + " other causes, such as a wrong address or password, run './jbang health'");
-                    Thread.sleep(RETRY_INTERVAL_MS);
-                }
-            }
-        }
-
-        /**
-         * A controller's port may be behind a firewall, or need other settings than the brokers'. A rejection shows
-         * that a broker is back only if no proxy can have sent it.
-         */
-        private boolean isBack(Target node, long deadlineNanos) {
-            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
-            if (!node.isBroker() && Endpoint.knock(node.toNode()) == PortState.NO_ROUTE) {
-                return true;
-            } else if (!node.isBroker() && !isExternal && !clients.protocol().equals("PLAINTEXT")) {
-                return Endpoint.knock(node.toNode()) == PortState.OPEN;
-            }
-
-            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-            boolean isIdGuessed = !isExternal && node.roles().isEmpty();
-            Node address = new Node(isIdGuessed ? -1 : node.id(), node.host(), node.port());
-            PortState port = NodeClient.check(clients, address, (int) Math.min(remainingMs, clients.timeoutMs()));
-            if (!node.isBroker()) {
-                return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
-            }
-            return isExternal ? port == PortState.RESPONDS && !isPortTaken(node) : port.hasResponded();
-        }
-
-        /** A node of another cluster may have the same ID. */
-        private boolean isPortTaken(Target node) {
-            try (Contact cluster = Contact.first(clients, Contact.bootstrapNodes(clients), EndpointType.BROKER);
-                    Contact port = Contact.first(clients, List.of(node.toNode()), EndpointType.BROKER)) {
-                return cluster.view().isOtherCluster(port.view());
-            } catch (Contact.Unreachable nothingToCompare) {
-                return false;
-            }
-        }
-
-        public List<Target> resolve(List<String> targets) throws Exception {
-            return select(runtime.nodes(), targets);
-        }
-
-        /** Kafka doesn't list a dedicated controller without a quorum, or a dead broker before version 4.0. */
-        public List<Target> resolveForRestore(List<String> targets) throws Exception {
-            List<Target> known = new ArrayList<>(runtime.nodes());
-            for (String word : targets) {
-                boolean isUnlisted =
-                        word.matches("\\d{1,9}") && !Target.ids(known).contains(Integer.valueOf(word));
-                if (isUnlisted && runtime.kind() == RuntimeKind.EXTERNAL) {
-                    known.add(External.target(new Node(Integer.parseInt(word), "", -1), "controller"));
-                }
-            }
-            return select(known, targets);
-        }
-
-        private List<Target> select(List<Target> known, List<String> words) throws Exception {
-            return new Selector(clientsFor(known), known)
-                    .select(words.stream().map(runtime::translate).toList());
-        }
-
-        /** Leaves out the ports of the nodes that are known to be down, because another cluster may have them. */
-        private Clients clientsFor(List<Target> known) {
-            String others = Endpoint.parse(clients.addresses()).stream()
-                    .filter(address -> known.stream()
-                            .noneMatch(node -> node.state() == Target.State.DOWN && node.port() == address.port()))
-                    .map(Endpoint::address)
-                    .collect(joining(","));
-            return others.isEmpty() ? clients : clients.with(Map.of("bootstrap.servers", others));
-        }
-
-        /** Returns the nodes that got a fault, including one whose fault failed or is still in progress. */
-        public List<Target> affected() {
-            return List.copyOf(affected);
-        }
-
-        public NodeRuntime runtime() {
-            return runtime;
-        }
-
-        public String addresses() {
-            return clients.addresses();
-        }
-
-        /** Returns how long Ctrl-C waits. A user's command may take its timeout, and a container its grace period. */
-        public static Duration undoPatience(Duration timeout) {
-            return timeout.multipliedBy(2).plusSeconds(90);
-        }
-
-        /**
-         * The time is that of the signal or the command. For a killed container, it is when the container exited.
-         *
-         * @param isConfirmed false if nothing has shown that the user's kill command affected the node
-         */
-        public record Done(Target node, Instant at, boolean isConfirmed) {
-            public Done(Target node, Instant at) {
-                this(node, at, true);
-            }
-        }
-
-        /** The duration is the time that was spent waiting for evidence, after the last kill command had returned. */
-        public record Injection(Plan plan, List<Done> done, Duration waited) {}
-
-        public interface Listener {
-            /** An exception from this method cancels the fault. */
-            default void beforeFault(Plan plan) throws Exception {}
-
-            default void onFault(Plan plan, Done done) {}
-
-            /** Several threads may call this at once. */
-            default void onRestored(Done done) {}
-        }
-    }
-
-    /**
-     * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it
-     * is
-     * harmful.
-     *
-     * @param effectTimeout how long to wait for evidence after the user's kill command has returned
-     * @param isTemporary whether the same command will restore the nodes
-     */
-    public record FaultRequest(
-            List<String> targets, Mode mode, boolean isForced, Duration effectTimeout, boolean isTemporary) {
-        /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
-        static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
-
-        public enum Mode {
-            KILL(Target.State.DOWN),
-            STOP(Target.State.DOWN),
-            PAUSE(Target.State.PAUSED),
-            DISCONNECT(Target.State.DISCONNECTED),
-            ISOLATE(Target.State.ISOLATED);
-
-            final Target.State lastingState;
-
-            Mode(Target.State lastingState) {
-                this.lastingState = lastingState;
-            }
-
-            @Override
-            public String toString() {
-                return name().toLowerCase(Locale.ROOT);
-            }
-        }
-    }
-
-    /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
-    public record Plan(
-            FaultRequest fault,
-            List<Target> nodes,
-            List<Effect> effects,
-            List<Impact> impacts,
-            int activeController,
-            String clusterId) {
-        static Plan unknown(FaultRequest fault, List<Target> nodes, String reason) {
-            return new Plan(fault, nodes, List.of(Effect.unknown(reason)), List.of(), ImpactModel.NONE, null);
-        }
-
-        boolean isRefused() {
-            return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
-        }
-
-        public void requireAllowed() {
-            if (isRefused()) {
-                throw new Exit(REFUSED, "Refused to " + describe() + " Use --force to proceed anyway.");
-            }
-        }
-
-        /** Ends a dry run with the exit code that the fault itself would have. */
-        public void endDryRun(Consumer<String> messages) {
-            messages.accept("Would " + fault.mode() + " " + labels(nodes) + ".");
-            messages.accept(impact());
-            if (isRefused()) {
-                throw new Exit(REFUSED, "This fault requires --force. Nothing was done.");
-            }
-            messages.accept("Nothing was done.");
-        }
-
-        /** Returns the text that follows "About to" or "Refused to". */
-        public String describe() {
-            return fault.mode() + " " + labels(nodes) + ". " + impact();
-        }
-
-        private String impact() {
-            return effects.stream().map(Effect::sentence).collect(joining(" "));
-        }
-
-        /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
-        String labels(List<Target> targets) {
-            return targets.stream()
-                    .map(node -> node.label() + (node.id() == activeController ? ", the active controller" : ""))
-                    .collect(joining(", and "));
-        }
-    }
-
-    /**
-     * A node, as its runtime knows it.
-     *
-     * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
-     * @param roles the value of process.roles, {@link #OBSERVER}, or an empty string if it is unknown
-     */
-    public record Target(int id, String name, String host, int port, String roles, State state) {
-        /** A node that follows the quorum, but is neither a voter nor a listed broker, such as a new controller. */
-        public static final String OBSERVER = "observer";
-
-        public static boolean areAllDown(List<Target> nodes) {
-            return nodes.stream().allMatch(node -> node.state == State.DOWN);
-        }
-
-        public boolean isRunning() {
-            return state == State.RUNNING;
-        }
-
-        /**
-         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall or a load
-         * balancer may hide a controller's port from this machine.
-         */
-        boolean isGoneIn(ClusterState cluster) {
-            if (state != State.UNKNOWN) {
-                return !isRunning();
-            } else if (roles.equals(OBSERVER)) {
-                return cluster.activeQuorum()
-                        .filter(quorum -> !quorum.isFetching(id))
-                        .isPresent();
-            }
-
-            PortState seen = cluster.portOf(id);
-            boolean isHidden = seen == PortState.CLOSED
-                    ? !isBroker() && cluster.seenFetching().contains(id)
-                    : cluster.hiddenControllers().contains(id);
-            return seen.hasFailed() && !isHidden;
-        }
-
-        /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
-        boolean isLeftOutIn(ClusterState cluster, boolean isBroker) {
-            boolean isBack = isBroker
-                    ? cluster.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced())
-                    : cluster.seenFetching().contains(id);
-            return cluster.activeQuorum()
-                    .filter(quorum ->
-                            !isBack || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
-                    .isPresent();
-        }
-
-        Node toNode() {
-            return new Node(id, host, port);
-        }
-
-        boolean isBroker() {
-            return !roles.equals("controller") && !roles.equals(OBSERVER);
-        }
-
-        boolean isVoter() {
-            return roles.contains("controller");
-        }
-
-        String label() {
-            return "node " + id + " (" + name + ")";
-        }
-
-        static List<Integer> ids(List<Target> nodes) {
-            return nodes.stream().map(node -> node.id).toList();
-        }
-
-        public enum State {
-            RUNNING,
-            STOPPING,
-            DOWN,
-            PAUSED,
-            DISCONNECTED,
-            ISOLATED,
-            UNKNOWN;
-
-            @Override
-            public String toString() {
-                return name().toLowerCase(Locale.ROOT);
-            }
-        }
-    }
-
     // ---- The engine: reaching the nodes ----
-
-    /** Reaches the nodes from outside Kafka. The methods that change a node return the time of the change. */
-    public interface NodeRuntime {
-        String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
-
-        RuntimeKind kind();
-
-        List<Target> nodes() throws Exception;
-
-        /** Rejects a mode that this runtime doesn't support. */
-        void require(FaultRequest.Mode mode);
-
-        /** Refuses a node that the runtime lists, but can't act on. */
-        default void requireControl(Target node) {}
-
-        /** Refuses a fault that couldn't be injected into this node, or couldn't be undone. */
-        default void requirePossible(Target node, FaultRequest fault) {}
-
-        /** Refuses a node that couldn't be restored. */
-        default void requireRestorable(Target node) {}
-
-        /** Returns false if the user has given no way to reach the nodes, which is enough for a forecast. */
-        default boolean canAct() {
-            return true;
-        }
-
-        /** Replaces a name that only this runtime knows with the node's ID. */
-        default String translate(String word) {
-            return word;
-        }
-
-        Instant fault(Target node, FaultRequest.Mode mode) throws Exception;
-
-        Instant restore(Target node) throws Exception;
-
-        /** Fails if it is known that a restored node has exited again. */
-        default void requireAlive(Target node) throws IOException {}
-
-        /** Returns the faults of the links between nodes, or nothing if the runtime can't see the links. */
-        default Optional<ImpactModel.LinkFaults> linkFaults() throws IOException {
-            return Optional.of(ImpactModel.LinkFaults.NONE);
-        }
-
-        /** Returns the released name of the runtime in events. */
-        default String name() {
-            return kind() == RuntimeKind.EXTERNAL ? "hooks" : kind().name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /** The ways in which the nodes can run. */
-    public enum RuntimeKind {
-        AUTO,
-        EMBEDDED,
-        DOCKER,
-        EXTERNAL
-    }
 
     /** The containers of the lab's Compose file. They are found by label, because others may have the same names. */
     public static class Docker extends DockerEngine implements NodeRuntime {
@@ -942,6 +456,62 @@ public class KillNode implements Callable<Integer> {
             int id = container.at("/Config/Labels/" + Container.NODE_LABEL).asInt();
             return new Target(id, Container.of(container).service(), host, port, roles, Container.stateOf(container));
         }
+    }
+
+    /** Reaches the nodes from outside Kafka. The methods that change a node return the time of the change. */
+    public interface NodeRuntime {
+        String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
+
+        RuntimeKind kind();
+
+        List<Target> nodes() throws Exception;
+
+        /** Rejects a mode that this runtime doesn't support. */
+        void require(FaultRequest.Mode mode);
+
+        /** Refuses a node that the runtime lists, but can't act on. */
+        default void requireControl(Target node) {}
+
+        /** Refuses a fault that couldn't be injected into this node, or couldn't be undone. */
+        default void requirePossible(Target node, FaultRequest fault) {}
+
+        /** Refuses a node that couldn't be restored. */
+        default void requireRestorable(Target node) {}
+
+        /** Returns false if the user has given no way to reach the nodes, which is enough for a forecast. */
+        default boolean canAct() {
+            return true;
+        }
+
+        /** Replaces a name that only this runtime knows with the node's ID. */
+        default String translate(String word) {
+            return word;
+        }
+
+        Instant fault(Target node, FaultRequest.Mode mode) throws Exception;
+
+        Instant restore(Target node) throws Exception;
+
+        /** Fails if it is known that a restored node has exited again. */
+        default void requireAlive(Target node) throws IOException {}
+
+        /** Returns the faults of the links between nodes, or nothing if the runtime can't see the links. */
+        default Optional<ImpactModel.LinkFaults> linkFaults() throws IOException {
+            return Optional.of(ImpactModel.LinkFaults.NONE);
+        }
+
+        /** Returns the released name of the runtime in events. */
+        default String name() {
+            return kind() == RuntimeKind.EXTERNAL ? "hooks" : kind().name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The ways in which the nodes can run. */
+    public enum RuntimeKind {
+        AUTO,
+        EMBEDDED,
+        DOCKER,
+        EXTERNAL
     }
 
     /** The containers of a cluster that kraft-lab didn't start. They are never removed or recreated. */
@@ -2287,6 +1857,436 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    // ---- The engine: injecting a fault ----
+
+    /** Injects faults into the nodes of one cluster, and reverts them. */
+    public static final class Injector {
+        private static final int RETRY_INTERVAL_MS = 200;
+
+        /** Each node gets a thread, because it may wait for a user's command or for a Docker engine that hangs. */
+        private static final Executor NEW_THREAD = task -> new Thread(task).start();
+
+        private final NodeRuntime runtime;
+        private final Clients clients;
+        private final List<Target> affected = new CopyOnWriteArrayList<>();
+
+        Injector(NodeRuntime runtime, Clients clients) {
+            this.runtime = runtime;
+            this.clients = clients;
+        }
+
+        public Injection inject(FaultRequest fault, Listener listener) throws Exception {
+            Plan plan = plan(fault);
+            runtime.require(fault.mode());
+            plan.requireAllowed();
+            listener.beforeFault(plan);
+            if (runtime.kind() == RuntimeKind.EXTERNAL) {
+                return injectAndConfirm(plan, listener);
+            }
+
+            List<Done> all = new ArrayList<>();
+            for (Target node : plan.nodes()) {
+                affected.add(node);
+                Done done = new Done(node, runtime.fault(node, fault.mode()));
+                all.add(done);
+                listener.onFault(plan, done);
+            }
+            return new Injection(plan, all, Duration.ZERO);
+        }
+
+        /** A command's exit code proves nothing, so its fault is reported only after the wait for evidence. */
+        private Injection injectAndConfirm(Plan plan, Listener listener) throws Exception {
+            Map<Target, Instant> commands = new LinkedHashMap<>();
+            List<Done> all = new ArrayList<>();
+            EffectWatch watch = new EffectWatch(clients, plan);
+            try (watch) {
+                watch.start();
+                for (Target node : plan.nodes()) {
+                    affected.add(node);
+                    commands.put(node, runtime.fault(node, plan.fault().mode()));
+                }
+                return new Injection(plan, all, watch.await(plan.fault().effectTimeout()));
+            } finally {
+                commands.forEach((node, at) -> all.add(new Done(node, at, watch.isAffected(node))));
+                all.forEach(done -> listener.onFault(plan, done));
+            }
+        }
+
+        /** Plans a fault for a dry run. Without any command, an external cluster gets only the forecast. */
+        public Plan preview(FaultRequest fault) throws Exception {
+            Plan plan = plan(fault);
+            if (runtime.canAct()) {
+                runtime.require(fault.mode());
+            }
+            return plan;
+        }
+
+        Plan plan(FaultRequest fault) throws Exception {
+            List<Target> known = runtime.nodes();
+            List<Target> nodes = select(known, fault.targets());
+            for (Target node : nodes) {
+                runtime.requireControl(node);
+                runtime.requirePossible(node, fault);
+                if (node.state() == Target.State.DOWN || node.state() == fault.mode().lastingState) {
+                    String advice = "To restore it, run './jbang start-node " + node.id() + "'.";
+                    throw new Exit(FAILED, node.name() + " is already " + node.state() + ". " + advice);
+                }
+            }
+            return new Planner(clientsFor(known), known, runtime.linkFaults()).plan(fault, nodes);
+        }
+
+        /** Restores the nodes in parallel, because one may need the others to start. Ctrl-C doesn't abort this. */
+        public void restore(List<Target> nodes, Listener listener) {
+            var attempts = nodes.stream()
+                    .map(node -> CompletableFuture.supplyAsync(() -> tryToRestore(node, listener), NEW_THREAD))
+                    .toList();
+            var failures = attempts.stream()
+                    .flatMap(attempt -> attempt.join().stream())
+                    .toList();
+            if (!failures.isEmpty()) {
+                String message = failures.stream().map(Exit::getMessage).collect(joining(" "));
+                throw new Exit(failures.get(0).code, message);
+            }
+        }
+
+        private Optional<Exit> tryToRestore(Target node, Listener listener) {
+            String outcome = " couldn't be restored. ";
+            try {
+                Instant at = runtime.restore(node);
+                outcome = " was restored, but an error followed. ";
+                listener.onRestored(new Done(node, at));
+                return Optional.empty();
+            } catch (Exception e) {
+                Exit exit = Failures.toExit(e, clients.clusterName());
+                return Optional.of(new Exit(exit.code, node.name() + outcome + exit.getMessage()));
+            }
+        }
+
+        /** Returns true if the runtime shows that too few voters are running for a broker to finish starting. */
+        boolean lacksVoters() throws Exception {
+            boolean knowsAllNodes = runtime.kind() != RuntimeKind.EXTERNAL && !(runtime instanceof OtherContainers);
+            List<Target> voters = knowsAllNodes
+                    ? runtime.nodes().stream().filter(Target::isVoter).toList()
+                    : List.of();
+            long down = voters.stream()
+                    .filter(node -> node.state() == Target.State.DOWN)
+                    .count();
+            return !voters.isEmpty() && down * 2 >= voters.size();
+        }
+
+        /**
+         * Waits until the nodes respond and follow the active controller. Without a quorum, there is nothing to follow.
+         */
+        void awaitRejoining(List<Target> nodes) throws Exception {
+            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+            List<Target> maybeHidden = nodes.stream()
+                    .filter(node -> isExternal && !node.isBroker())
+                    .toList();
+            awaitResponses(
+                    nodes.stream().filter(node -> !maybeHidden.contains(node)).toList());
+
+            // A node without known roles may have a guessed ID.
+            List<Target> identified = nodes.stream()
+                    .filter(node -> isExternal || !node.roles().isEmpty())
+                    .toList();
+            if (!identified.isEmpty()) {
+                Rejoining rejoining = new Rejoining(isExternal ? clients : clientsFor(runtime.nodes()), identified);
+                if (!rejoining.await() && !maybeHidden.isEmpty()) {
+                    awaitResponses(maybeHidden);
+                    rejoining.await();
+                }
+            }
+        }
+
+        /** A broker starts to respond once it is registered and unfenced. */
+        public void awaitResponses(List<Target> nodes) throws Exception {
+            long deadlineNanos = System.nanoTime() + clients.timeout().toNanos();
+            for (Target node : nodes) {
+                while (!isBack(node, deadlineNanos)) {
+                    runtime.requireAlive(node);
+                    Await.pauseBefore(
+                            deadlineNanos,
+                            node.name() + " to serve this client. A broker can't finish starting without a quorum. For"
+                                    + " other causes, such as a wrong address or password, run './jbang health'");
+                    Thread.sleep(RETRY_INTERVAL_MS);
+                }
+            }
+        }
+
+        /**
+         * A controller's port may be behind a firewall, or need other settings than the brokers'. A rejection shows
+         * that a broker is back only if no proxy can have sent it.
+         */
+        private boolean isBack(Target node, long deadlineNanos) {
+            boolean isExternal = runtime.kind() == RuntimeKind.EXTERNAL;
+            if (!node.isBroker() && Endpoint.knock(node.toNode()) == PortState.NO_ROUTE) {
+                return true;
+            } else if (!node.isBroker() && !isExternal && !clients.protocol().equals("PLAINTEXT")) {
+                return Endpoint.knock(node.toNode()) == PortState.OPEN;
+            }
+
+            long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+            boolean isIdGuessed = !isExternal && node.roles().isEmpty();
+            Node address = new Node(isIdGuessed ? -1 : node.id(), node.host(), node.port());
+            PortState port = NodeClient.check(clients, address, (int) Math.min(remainingMs, clients.timeoutMs()));
+            if (!node.isBroker()) {
+                return !port.hasFailed() || Endpoint.respondsInPlaintext(node.toNode());
+            }
+            return isExternal ? port == PortState.RESPONDS && !isPortTaken(node) : port.hasResponded();
+        }
+
+        /** A node of another cluster may have the same ID. */
+        private boolean isPortTaken(Target node) {
+            try (Contact cluster = Contact.first(clients, Contact.bootstrapNodes(clients), EndpointType.BROKER);
+                    Contact port = Contact.first(clients, List.of(node.toNode()), EndpointType.BROKER)) {
+                return cluster.view().isOtherCluster(port.view());
+            } catch (Contact.Unreachable nothingToCompare) {
+                return false;
+            }
+        }
+
+        public List<Target> resolve(List<String> targets) throws Exception {
+            return select(runtime.nodes(), targets);
+        }
+
+        /** Kafka doesn't list a dedicated controller without a quorum, or a dead broker before version 4.0. */
+        public List<Target> resolveForRestore(List<String> targets) throws Exception {
+            List<Target> known = new ArrayList<>(runtime.nodes());
+            for (String word : targets) {
+                boolean isUnlisted =
+                        word.matches("\\d{1,9}") && !Target.ids(known).contains(Integer.valueOf(word));
+                if (isUnlisted && runtime.kind() == RuntimeKind.EXTERNAL) {
+                    known.add(External.target(new Node(Integer.parseInt(word), "", -1), "controller"));
+                }
+            }
+            return select(known, targets);
+        }
+
+        private List<Target> select(List<Target> known, List<String> words) throws Exception {
+            return new Selector(clientsFor(known), known)
+                    .select(words.stream().map(runtime::translate).toList());
+        }
+
+        /** Leaves out the ports of the nodes that are known to be down, because another cluster may have them. */
+        private Clients clientsFor(List<Target> known) {
+            String others = Endpoint.parse(clients.addresses()).stream()
+                    .filter(address -> known.stream()
+                            .noneMatch(node -> node.state() == Target.State.DOWN && node.port() == address.port()))
+                    .map(Endpoint::address)
+                    .collect(joining(","));
+            return others.isEmpty() ? clients : clients.with(Map.of("bootstrap.servers", others));
+        }
+
+        /** Returns the nodes that got a fault, including one whose fault failed or is still in progress. */
+        public List<Target> affected() {
+            return List.copyOf(affected);
+        }
+
+        public NodeRuntime runtime() {
+            return runtime;
+        }
+
+        public String addresses() {
+            return clients.addresses();
+        }
+
+        /** Returns how long Ctrl-C waits. A user's command may take its timeout, and a container its grace period. */
+        public static Duration undoPatience(Duration timeout) {
+            return timeout.multipliedBy(2).plusSeconds(90);
+        }
+
+        /**
+         * The time is that of the signal or the command. For a killed container, it is when the container exited.
+         *
+         * @param isConfirmed false if nothing has shown that the user's kill command affected the node
+         */
+        public record Done(Target node, Instant at, boolean isConfirmed) {
+            public Done(Target node, Instant at) {
+                this(node, at, true);
+            }
+        }
+
+        /** The duration is the time that was spent waiting for evidence, after the last kill command had returned. */
+        public record Injection(Plan plan, List<Done> done, Duration waited) {}
+
+        public interface Listener {
+            /** An exception from this method cancels the fault. */
+            default void beforeFault(Plan plan) throws Exception {}
+
+            default void onFault(Plan plan, Done done) {}
+
+            /** Several threads may call this at once. */
+            default void onRestored(Done done) {}
+        }
+    }
+
+    /**
+     * A fault that a caller asks for. The targets are IDs, names or roles. A fault that isn't forced is refused if it
+     * is
+     * harmful.
+     *
+     * @param effectTimeout how long to wait for evidence after the user's kill command has returned
+     * @param isTemporary whether the same command will restore the nodes
+     */
+    public record FaultRequest(
+            List<String> targets, Mode mode, boolean isForced, Duration effectTimeout, boolean isTemporary) {
+        /** A user's command may return before the node has stopped, and it takes a few seconds to notice a pause. */
+        static final Duration EFFECT_TIMEOUT = Duration.ofSeconds(5);
+
+        public enum Mode {
+            KILL(Target.State.DOWN),
+            STOP(Target.State.DOWN),
+            PAUSE(Target.State.PAUSED),
+            DISCONNECT(Target.State.DISCONNECTED),
+            ISOLATE(Target.State.ISOLATED);
+
+            final Target.State lastingState;
+
+            Mode(Target.State lastingState) {
+                this.lastingState = lastingState;
+            }
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+    }
+
+    /** The nodes that a fault will hit, its predicted effects, and the active controller before it. */
+    public record Plan(
+            FaultRequest fault,
+            List<Target> nodes,
+            List<Effect> effects,
+            List<Impact> impacts,
+            int activeController,
+            String clusterId) {
+        static Plan unknown(FaultRequest fault, List<Target> nodes, String reason) {
+            return new Plan(fault, nodes, List.of(Effect.unknown(reason)), List.of(), ImpactModel.NONE, null);
+        }
+
+        boolean isRefused() {
+            return !fault.isForced() && effects.stream().anyMatch(Effect::isHarmful);
+        }
+
+        public void requireAllowed() {
+            if (isRefused()) {
+                throw new Exit(REFUSED, "Refused to " + describe() + " Use --force to proceed anyway.");
+            }
+        }
+
+        /** Ends a dry run with the exit code that the fault itself would have. */
+        public void endDryRun(Consumer<String> messages) {
+            messages.accept("Would " + fault.mode() + " " + labels(nodes) + ".");
+            messages.accept(impact());
+            if (isRefused()) {
+                throw new Exit(REFUSED, "This fault requires --force. Nothing was done.");
+            }
+            messages.accept("Nothing was done.");
+        }
+
+        /** Returns the text that follows "About to" or "Refused to". */
+        public String describe() {
+            return fault.mode() + " " + labels(nodes) + ". " + impact();
+        }
+
+        private String impact() {
+            return effects.stream().map(Effect::sentence).collect(joining(" "));
+        }
+
+        /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
+        String labels(List<Target> targets) {
+            return targets.stream()
+                    .map(node -> node.label() + (node.id() == activeController ? ", the active controller" : ""))
+                    .collect(joining(", and "));
+        }
+    }
+
+    /**
+     * A node, as its runtime knows it.
+     *
+     * @param port the port for clients, a dedicated controller's port, or -1 if it is unknown
+     * @param roles the value of process.roles, {@link #OBSERVER}, or an empty string if it is unknown
+     */
+    public record Target(int id, String name, String host, int port, String roles, State state) {
+        /** A node that follows the quorum, but is neither a voter nor a listed broker, such as a new controller. */
+        public static final String OBSERVER = "observer";
+
+        public static boolean areAllDown(List<Target> nodes) {
+            return nodes.stream().allMatch(node -> node.state == State.DOWN);
+        }
+
+        public boolean isRunning() {
+            return state == State.RUNNING;
+        }
+
+        /**
+         * Returns true if the node may have failed, which the metadata shows only seconds later. A firewall or a load
+         * balancer may hide a controller's port from this machine.
+         */
+        boolean isGoneIn(ClusterState cluster) {
+            if (state != State.UNKNOWN) {
+                return !isRunning();
+            } else if (roles.equals(OBSERVER)) {
+                return cluster.activeQuorum()
+                        .filter(quorum -> !quorum.isFetching(id))
+                        .isPresent();
+            }
+
+            PortState seen = cluster.portOf(id);
+            boolean isHidden = seen == PortState.CLOSED
+                    ? !isBroker() && cluster.seenFetching().contains(id)
+                    : cluster.hiddenControllers().contains(id);
+            return seen.hasFailed() && !isHidden;
+        }
+
+        /** Returns true if there is a quorum, but this node doesn't follow it. A recent fetch may predate a restart. */
+        boolean isLeftOutIn(ClusterState cluster, boolean isBroker) {
+            boolean isBack = isBroker
+                    ? cluster.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced())
+                    : cluster.seenFetching().contains(id);
+            return cluster.activeQuorum()
+                    .filter(quorum ->
+                            !isBack || !quorum.isRecent(quorum.replica(id).lastCaughtUpMs()))
+                    .isPresent();
+        }
+
+        Node toNode() {
+            return new Node(id, host, port);
+        }
+
+        boolean isBroker() {
+            return !roles.equals("controller") && !roles.equals(OBSERVER);
+        }
+
+        boolean isVoter() {
+            return roles.contains("controller");
+        }
+
+        String label() {
+            return "node " + id + " (" + name + ")";
+        }
+
+        static List<Integer> ids(List<Target> nodes) {
+            return nodes.stream().map(node -> node.id).toList();
+        }
+
+        public enum State {
+            RUNNING,
+            STOPPING,
+            DOWN,
+            PAUSED,
+            DISCONNECTED,
+            ISOLATED,
+            UNKNOWN;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+    }
+
     // ---- The engine: choosing the nodes, and predicting the impact ----
 
     /** Finds the nodes that the user means. Kafka is asked which node has a role. */
@@ -3270,6 +3270,30 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
+        /** This is the request that reveals the active controller. */
+        private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
+                throws NodeClient.Failure, InterruptedException {
+            Set<Errors> errors;
+            try {
+                var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
+                errors = response.errorCounts().keySet();
+                if (Set.of(Errors.NONE).containsAll(errors)) {
+                    QuorumSample sample = QuorumSample.of(response.data());
+                    long atMs = nowMs();
+                    return () -> {
+                        seen.onQuorumDescribed(sample, askedMs, atMs);
+                        quorumRoute = sample.isFollowed() ? route : quorumRoute;
+                    };
+                }
+            } catch (UnsupportedVersionException e) {
+                errors = Set.of(Errors.UNSUPPORTED_VERSION);
+            }
+
+            long atMs = nowMs();
+            Optional<Observations.Reply> reply = replyFor(errors, route);
+            return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+        }
+
         /** Polls until the state meets the condition or the time is up, and returns the last state. */
         public ClusterState await(Predicate<ClusterState> condition, Duration timeout) throws InterruptedException {
             long deadlineMs = nowMs() + timeout.toMillis();
@@ -3484,29 +3508,6 @@ public class KillNode implements Callable<Integer> {
             boolean mayBeTaken =
                     route.isController || seen.latestReaction(route.id).hasFailed();
             start(route, mayBeTaken ? checking : trusting, state -> () -> {});
-        }
-
-        private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
-                throws NodeClient.Failure, InterruptedException {
-            Set<Errors> errors;
-            try {
-                var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
-                errors = response.errorCounts().keySet();
-                if (Set.of(Errors.NONE).containsAll(errors)) {
-                    QuorumSample sample = QuorumSample.of(response.data());
-                    long atMs = nowMs();
-                    return () -> {
-                        seen.onQuorumDescribed(sample, askedMs, atMs);
-                        quorumRoute = sample.isFollowed() ? route : quorumRoute;
-                    };
-                }
-            } catch (UnsupportedVersionException e) {
-                errors = Set.of(Errors.UNSUPPORTED_VERSION);
-            }
-
-            long atMs = nowMs();
-            Optional<Observations.Reply> reply = replyFor(errors, route);
-            return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
         }
 
         /**

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 48e475df
+// The formatter notices an edit by this checksum: f866e188
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -76,8 +76,8 @@ import picocli.CommandLine.TypeConversionException;
  * Sends numbered records while the cluster fails and recovers, and writes the outcome of each attempt to a ledger.
  *
  * <p>The essential call is {@code producer.send(record, callback)}, with acks=all and idempotence. The client retries
- * without creating duplicates, so an outage shorter than delivery.timeout.ms (120 s) causes only a gap between
- * acknowledgements. Records are sent on schedule while earlier ones wait, because pausing would hide that gap.
+ * without creating duplicates, so an outage shorter than delivery.timeout.ms (120 s) causes only a stall.
+ * Records are sent on schedule while earlier ones wait, because pausing would hide that stall.
  *
  * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
  * may still be written, which makes the second one a duplicate.
@@ -220,80 +220,6 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     // ---- The engine ----
-
-    /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
-    public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
-        /** The rate and the count are totals across the producers. */
-        public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
-            public static final Duration FOREVER = Duration.ofDays(36_500);
-        }
-
-        /** @param overrides the properties that the options set, which replace those in the user's file */
-        public record Delivery(Mode mode, Duration sendTimeout, Map<String, String> overrides) {
-            /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
-            public EffectiveSettings resolve(Clients clients) {
-                Properties properties = clients.propertiesWith(Map.of());
-                // Kafka would reject the file's idempotence beside an option that chooses weaker acks.
-                if (mode == Mode.NAIVE
-                        || !Acks.nameOf(overrides.getOrDefault("acks", "all")).equals("all")) {
-                    properties.put("enable.idempotence", "false");
-                }
-                properties.putAll(overrides);
-
-                requireNoTransactions(properties);
-                properties.put("key.serializer", StringSerializer.class.getName());
-                properties.put("value.serializer", StringSerializer.class.getName());
-
-                ProducerConfig parsed = new ProducerConfig(properties);
-                long offerTimeoutMs = properties.containsKey("max.block.ms")
-                        ? parsed.getLong("max.block.ms")
-                        : parsed.getInt("delivery.timeout.ms");
-                return new EffectiveSettings(
-                        properties,
-                        Acks.nameOf(parsed.getString("acks")),
-                        parsed.getBoolean("enable.idempotence"),
-                        offerTimeoutMs);
-            }
-        }
-
-        /** In a transaction, the commit would decide which records count as written. */
-        public static void requireNoTransactions(Properties properties) {
-            if (properties.containsKey("transactional.id")) {
-                throw new Exit(
-                        USAGE, "This producer doesn't use transactions. Remove transactional.id from its properties.");
-            }
-        }
-
-        public enum Mode {
-            RESILIENT,
-            NAIVE;
-
-            @Override
-            public String toString() {
-                return name().toLowerCase(Locale.ROOT);
-            }
-        }
-
-        /**
-         * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use
-         * these.
-         *
-         * @param offerTimeoutMs how long a record may wait until the client accepts it
-         */
-        public record EffectiveSettings(
-                Properties properties, String acks, boolean isIdempotent, long offerTimeoutMs) {}
-
-        /** The first two parts of each record's key. */
-        public record Identity(String runId, String producerId) {
-            public static String newRunId() {
-                return Output.timestamp(Instant.now()).replaceAll("[^0-9T]", "");
-            }
-
-            public static String newProducerId() {
-                return "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
-            }
-        }
-    }
 
     /** Performs one run. Other threads may observe it and stop it. Its lock guards the counts. */
     public static class Sender {
@@ -769,6 +695,80 @@ public class ResilientProducer implements Callable<Integer> {
         /** The number of records that have no outcome yet, and the age of the oldest one. */
         public record Backlog(int messages, Duration oldest) {
             public static final Backlog NONE = new Backlog(0, Duration.ZERO);
+        }
+    }
+
+    /** Where the numbered records go, how fast they are sent, and how failed sends are retried. */
+    public record SendSettings(String topic, Pace pace, Delivery delivery, Identity identity, Optional<Path> ledger) {
+        /** The rate and the count are totals across the producers. */
+        public record Pace(double recordsPerSecond, long count, Duration duration, int producers) {
+            public static final Duration FOREVER = Duration.ofDays(36_500);
+        }
+
+        /** @param overrides the properties that the options set, which replace those in the user's file */
+        public record Delivery(Mode mode, Duration sendTimeout, Map<String, String> overrides) {
+            /** Unless idempotence is set explicitly, Kafka enables it if the other settings allow it. */
+            public EffectiveSettings resolve(Clients clients) {
+                Properties properties = clients.propertiesWith(Map.of());
+                // Kafka would reject the file's idempotence beside an option that chooses weaker acks.
+                if (mode == Mode.NAIVE
+                        || !Acks.nameOf(overrides.getOrDefault("acks", "all")).equals("all")) {
+                    properties.put("enable.idempotence", "false");
+                }
+                properties.putAll(overrides);
+
+                requireNoTransactions(properties);
+                properties.put("key.serializer", StringSerializer.class.getName());
+                properties.put("value.serializer", StringSerializer.class.getName());
+
+                ProducerConfig parsed = new ProducerConfig(properties);
+                long offerTimeoutMs = properties.containsKey("max.block.ms")
+                        ? parsed.getLong("max.block.ms")
+                        : parsed.getInt("delivery.timeout.ms");
+                return new EffectiveSettings(
+                        properties,
+                        Acks.nameOf(parsed.getString("acks")),
+                        parsed.getBoolean("enable.idempotence"),
+                        offerTimeoutMs);
+            }
+        }
+
+        /** In a transaction, the commit would decide which records count as written. */
+        public static void requireNoTransactions(Properties properties) {
+            if (properties.containsKey("transactional.id")) {
+                throw new Exit(
+                        USAGE, "This producer doesn't use transactions. Remove transactional.id from its properties.");
+            }
+        }
+
+        public enum Mode {
+            RESILIENT,
+            NAIVE;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        /**
+         * The producer's settings, as Kafka's own parser reads them. The client, the ledger and the messages all use
+         * these.
+         *
+         * @param offerTimeoutMs how long a record may wait until the client accepts it
+         */
+        public record EffectiveSettings(
+                Properties properties, String acks, boolean isIdempotent, long offerTimeoutMs) {}
+
+        /** The first two parts of each record's key. */
+        public record Identity(String runId, String producerId) {
+            public static String newRunId() {
+                return Output.timestamp(Instant.now()).replaceAll("[^0-9T]", "");
+            }
+
+            public static String newProducerId() {
+                return "p" + Long.toHexString(ThreadLocalRandom.current().nextLong(0x100000, 0x1000000));
+            }
         }
     }
 

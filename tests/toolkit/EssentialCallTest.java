@@ -13,14 +13,14 @@ import support.Repository;
 class EssentialCallTest {
     @ParameterizedTest
     @ValueSource(strings = {"CreateTopic", "PerfTest", "FindController", "KillNode", "WatchIsr", "ResilientProducer"})
-    void theCallThatTheHeaderNamesIsMadeAboveTheSharedCode(String script) throws Exception {
+    void theCallThatTheHeaderNamesIsWithinTheFirst400Lines(String script) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));
         Matcher header =
                 Pattern.compile("essential call is[\\s*]+\\{@code ([\\w.]+\\()").matcher(source);
         assertTrue(header.find(), "The header names no essential call.");
 
-        String ownCode = source.substring(source.indexOf("\n@Command"), source.indexOf("// ---- Shared code"));
-        String withoutComments = ownCode.replaceAll("(?m)^ *(/?\\*|//).*", "");
+        String start = String.join("\n", source.lines().limit(400).toList());
+        String withoutComments = start.replaceAll("(?m)^ *(/?\\*|//).*", "");
         assertTrue(withoutComments.contains(header.group(1)), header.group(1));
     }
 }

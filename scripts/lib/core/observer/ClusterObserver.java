@@ -122,6 +122,30 @@ public final class ClusterObserver implements AutoCloseable {
         }
     }
 
+    /** This is the request that reveals the active controller. */
+    private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
+            throws NodeClient.Failure, InterruptedException {
+        Set<Errors> errors;
+        try {
+            var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
+            errors = response.errorCounts().keySet();
+            if (Set.of(Errors.NONE).containsAll(errors)) {
+                QuorumSample sample = QuorumSample.of(response.data());
+                long atMs = nowMs();
+                return () -> {
+                    seen.onQuorumDescribed(sample, askedMs, atMs);
+                    quorumRoute = sample.isFollowed() ? route : quorumRoute;
+                };
+            }
+        } catch (UnsupportedVersionException e) {
+            errors = Set.of(Errors.UNSUPPORTED_VERSION);
+        }
+
+        long atMs = nowMs();
+        Optional<Observations.Reply> reply = replyFor(errors, route);
+        return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+    }
+
     /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */
     public void followNewCluster() {
         seen.followsNewCluster = true;
@@ -345,29 +369,6 @@ public final class ClusterObserver implements AutoCloseable {
 
         boolean mayBeTaken = route.isController || seen.latestReaction(route.id).hasFailed();
         start(route, mayBeTaken ? checking : trusting, state -> () -> {});
-    }
-
-    private Runnable describeQuorum(Route route, long askedMs, NodeClient client, int timeoutMs)
-            throws NodeClient.Failure, InterruptedException {
-        Set<Errors> errors;
-        try {
-            var response = (DescribeQuorumResponse) client.send(QuorumRequests.request(), timeoutMs);
-            errors = response.errorCounts().keySet();
-            if (Set.of(Errors.NONE).containsAll(errors)) {
-                QuorumSample sample = QuorumSample.of(response.data());
-                long atMs = nowMs();
-                return () -> {
-                    seen.onQuorumDescribed(sample, askedMs, atMs);
-                    quorumRoute = sample.isFollowed() ? route : quorumRoute;
-                };
-            }
-        } catch (UnsupportedVersionException e) {
-            errors = Set.of(Errors.UNSUPPORTED_VERSION);
-        }
-
-        long atMs = nowMs();
-        Optional<Observations.Reply> reply = replyFor(errors, route);
-        return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
     }
 
     /**

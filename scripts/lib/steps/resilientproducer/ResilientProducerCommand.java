@@ -31,8 +31,8 @@ import scripts.lib.core.util.ExitCodes.Exit;
  * Sends numbered records while the cluster fails and recovers, and writes the outcome of each attempt to a ledger.
  *
  * <p>The essential call is {@code producer.send(record, callback)}, with acks=all and idempotence. The client retries
- * without creating duplicates, so an outage shorter than delivery.timeout.ms (120 s) causes only a gap between
- * acknowledgements. Records are sent on schedule while earlier ones wait, because pausing would hide that gap.
+ * without creating duplicates, so an outage shorter than delivery.timeout.ms (120 s) causes only a stall.
+ * Records are sent on schedule while earlier ones wait, because pausing would hide that stall.
  *
  * <p>Naive mode shows a common mistake: it waits for two seconds, and then sends the record again. The first attempt
  * may still be written, which makes the second one a duplicate.

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: c1a3a0e6
+// The formatter notices an edit by this checksum: f3963010
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -94,9 +94,10 @@ import picocli.CommandLine.TypeConversionException;
         name = "kill-node",
         header = {"./jbang kill-node controller --for 30s", "./jbang start-node all"},
         description = {
-            "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact"
-                    + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
-                    + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
+            "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact on"
+                + " the cluster. If the cluster would lose its quorum or a partition would go offline, the command"
+                + " changes nothing and exits with code 12. Use --force to inject the fault anyway. A fault that only"
+                + " stops acks=all writes doesn't need --force.",
             "",
             "start-node restores nodes after any of these faults, and waits until they have rejoined the quorum, if"
                     + " there is one. To wait for their replicas too, use 'watch-isr --until in-sync'."
@@ -6547,7 +6548,7 @@ public class KillNode implements Callable<Integer> {
                 return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
             } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
                 return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
-            } else if (isCatalogRegistered()) {
+            } else if (isCatalogRegistered() && !isCopy(name)) {
                 return "jbang " + name + "@kraft-lab";
             } else if (isInClone()) {
                 return "jbang " + name;
@@ -6581,6 +6582,12 @@ public class KillNode implements Callable<Integer> {
                 return quote(launcher.resolveSibling(file).toString());
             }
             return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
+        }
+
+        /** Every alias sets the property, so a script without it was started by the name of its file. */
+        private static boolean isCopy(String name) {
+            String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
+            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f866e188
+// The formatter notices an edit by this checksum: ac4222a7
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3841,7 +3841,7 @@ public class ResilientProducer implements Callable<Integer> {
                 return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
             } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
                 return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
-            } else if (isCatalogRegistered()) {
+            } else if (isCatalogRegistered() && !isCopy(name)) {
                 return "jbang " + name + "@kraft-lab";
             } else if (isInClone()) {
                 return "jbang " + name;
@@ -3862,6 +3862,12 @@ public class ResilientProducer implements Callable<Integer> {
                     return false;
                 }
             });
+        }
+
+        /** Every alias sets the property, so a script without it was started by the name of its file. */
+        private static boolean isCopy(String name) {
+            String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
+            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

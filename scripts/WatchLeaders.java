@@ -23,7 +23,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 
 /**
- * Sees within about 10 ms when a controller is elected and when the leader or the ISR of a partition changes, so that
+ * Sees when a controller is elected and when the leader or the ISR of a partition changes, so that
  * an outage can be split into its phases.
  *
  * <p>watch-isr polls with an Admin, which waits for a dead node, retries, and is forwarded by brokers. This script

@@ -94,6 +94,7 @@
 //SOURCES ../lib/experiments/workload/AckHistory.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
+//SOURCES ../lib/experiments/workload/CatchUpWatch.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducerFile.java

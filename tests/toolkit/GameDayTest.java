@@ -76,8 +76,8 @@ class GameDayTest {
     }
 
     private static String recipe() throws Exception {
-        String page = Files.readString(Repository.ROOT.resolve("docs/reference/outages.md"));
-        return page.split("```bash\n")[1].split("```")[0];
+        String page = Files.readString(Repository.ROOT.resolve("docs/guides/failover-drill.md"));
+        return page.split("```bash\n")[2].split("```")[0];
     }
 
     /**

@@ -49,6 +49,7 @@ class LintTest {
                 ".github/workflows/weekly.yml",
                 ".github/workflows/ci-run.yml",
                 ".github/workflows/release.yml",
+                "examples/failover/.github/workflows/failover.yml",
                 "examples/spring-boot-service/.github/workflows/verify.yml");
     }
 

@@ -52,7 +52,7 @@ final class NewUser implements AutoCloseable {
         bin = home.resolve("bin");
 
         TestCluster.down(); // The README's commands must work on the ports that a new user gets.
-        Examples.run("cp", "-R", "jbang", "jbang-catalog.json", "scripts", "compose", clone.toString());
+        Examples.run("cp", "-R", "jbang", "jbang-catalog.json", "scripts", "compose", "examples", clone.toString());
     }
 
     /** Returns the README's blocks that need no application of the user's. */

@@ -40,7 +40,7 @@ class ReadmeBlocksTest {
     /** JBang itself builds and starts these commands, with the JDK that a new user is most likely to download. */
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void theFirstBlockAndALoadTestWorkThroughTheCatalog() throws Exception {
+    void thePipelineAndALoadTestWorkThroughTheCatalog() throws Exception {
         String load = """
             jbang create-topic@kraft-lab load --partitions 1
             jbang perf@kraft-lab --topic load --num-records 1000 --record-size 100 --throughput -1 > perf.txt
@@ -49,7 +49,7 @@ class ReadmeBlocksTest {
         user.installJBang();
 
         // The load comes directly after the start, while every node is running.
-        checkThePipeline(NewUser.readmeBlocks().get(0).replaceFirst("cluster@kraft-lab up.*\n", "$0" + load));
+        checkThePipeline(NewUser.readmeBlocks().get(1).replaceFirst("cluster@kraft-lab up.*\n", "$0" + load));
 
         String result = Files.readString(user.clone.resolve("perf.txt"));
         assertTrue(result.contains("1000 records sent"), result);
@@ -67,15 +67,16 @@ class ReadmeBlocksTest {
     void theLabAndTheScriptsWorkAsWritten(Path jdk) throws Exception {
         assumeTrue(Terminal.has("mvn"), "Without a network, the launcher needs Maven to fetch JBang.");
         List<String> blocks = NewUser.readmeBlocks();
-        assertEquals(4, blocks.size(), "This test must run every block: " + blocks);
+        assertEquals(5, blocks.size(), "This test must run every block: " + blocks);
         user = new NewUser(jdk);
 
         // The launcher's block comes first, because it must work without an installed JBang.
-        checkTheLab(blocks.get(1));
+        checkTheLab(blocks.get(0));
         user.installJBang();
-        checkThePipeline(blocks.get(0));
-        user.paste(blocks.get(2));
-        checkTheLabByHand(blocks.get(3));
+        checkThePipeline(blocks.get(1));
+        checkTheDrill(blocks.get(2));
+        user.paste(blocks.get(3));
+        checkTheLabByHand(blocks.get(4));
     }
 
     /** CI runs the block's test command itself, so it isn't repeated inside a test. */
@@ -96,9 +97,19 @@ class ReadmeBlocksTest {
         assertEquals(List.of(), TestCluster.processesOf(user.home));
     }
 
+    /** The limit would make this a test of the machine's speed. */
+    private void checkTheDrill(String block) throws Exception {
+        TestCluster.Run run = user.paste(block.replace("stall=5s", "stall=25s"));
+
+        assertTrue(run.out().contains("\nPASS: every injected fault met stall=25s"), run.toString());
+    }
+
     private void checkTheLabByHand(String block) throws Exception {
-        // The block ends with the exit code of the producer, which must have run until its SIGTERM.
-        TestCluster.Run run = user.paste(block + "[[ $? == 143 ]]");
+        // The producer must have run until its SIGTERM.
+        TestCluster.Run run =
+                user.paste(block.replace("wait $producer $watcher", "wait $watcher $producer; [[ $? == 143 ]]"));
+        assertTrue(
+                Files.readString(user.clone.resolve("report.html")).contains("class=\"verdict pass\""), run.toString());
 
         String steps = "(?s).*100000 records sent.*kafka0\\d killed.*32 of 48.*kafka0\\d killed.*(?i:quorum).*kafka0\\d"
                 + " restored.*48 of 48.*";

@@ -86,6 +86,29 @@ class ExternalDrillTest {
 
     @Tag("nightly")
     @Test
+    void theFailoverDrillClaimsOnlyTheFaultsThatTheKillCommandCanInject() throws Exception {
+        TestCluster.Run run = drill(
+                Lab::run,
+                "--scenario=failover",
+                "--slo=stall=60s",
+                "--kill-command=" + killNode("{id}"),
+                "--start-command=" + killNode("{id} --restore"),
+                "--timeout=3m");
+
+        assertTrue(
+                run.exits(Cli.OK).out().contains("{mode}: stop, pause. The verdict covers only crashes."), run.out());
+        assertEquals(
+                3,
+                run.out()
+                        .lines()
+                        .filter(line -> line.matches("\\d +Kill .* met"))
+                        .count(),
+                run.out());
+        assertFalse(run.out().contains("Pause the"), run.out());
+    }
+
+    @Tag("nightly")
+    @Test
     void aSlowKillCountsEvenIfTheNodeIsBackBeforeTheCommandReturns() throws Exception {
         String kill = "sleep 31; " + killNode("{id} --for 1ms --timeout 2m");
         TestCluster.Run run = lab("--kill-command", kill, "--start-command=true", "--timeout=3m", "--json");

@@ -96,17 +96,27 @@ public final class GroupOffsets {
     }
 
     /** Returns the condition that the group has committed all that is in the topic now. */
-    public Callable<Boolean> caughtUp() throws Exception {
+    Callable<Boolean> caughtUp() throws Exception {
+        Map<TopicPartition, Long> ends = endsToCommit();
+        return () -> hasPassed(ends);
+    }
+
+    /** Returns the end offsets of the partitions that have records. */
+    public Map<TopicPartition, Long> endsToCommit() throws Exception {
         Map<TopicPartition, Long> ends = ends(OffsetSpec.latest());
         Map<TopicPartition, Long> starts = ends(OffsetSpec.earliest());
-        ends.keySet().removeIf(p -> starts.get(p) >= ends.get(p)); // nothing is there, so that nothing is committed
-        return () -> hasPassed(ends);
+        ends.keySet().removeIf(p -> starts.get(p) >= ends.get(p));
+        return ends;
+    }
+
+    public boolean hasCommitted(Map<TopicPartition, Long> ends) throws Exception {
+        Map<TopicPartition, Long> committed = committed();
+        return ends.entrySet().stream().allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
     }
 
     private boolean hasPassed(Map<TopicPartition, Long> ends) throws Exception {
         try {
-            Map<TopicPartition, Long> committed = committed();
-            return ends.entrySet().stream().allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
+            return hasCommitted(ends);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RetriableException) {
                 return false; // the coordinator may be on its way to another node

@@ -86,7 +86,7 @@ public final class Invocation {
             return "java -jar " + quote(System.getProperty(JAR_PROPERTY)) + " " + name;
         } else if (launcher != null || System.getenv("JBANG_RUNTIME_SHELL") == null) {
             return (launcher == null || isInClone() ? LAUNCHER : quote(launcher)) + " " + name;
-        } else if (isCatalogRegistered()) {
+        } else if (isCatalogRegistered() && !isCopy(name)) {
             return "jbang " + name + "@kraft-lab";
         } else if (isInClone()) {
             return "jbang " + name;
@@ -119,6 +119,12 @@ public final class Invocation {
             return quote(launcher.resolveSibling(file).toString());
         }
         return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
+    }
+
+    /** Every alias sets the property, so a script without it was started by the name of its file. */
+    private static boolean isCopy(String name) {
+        String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
+        return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
     }
 
     private static boolean isInClone() {

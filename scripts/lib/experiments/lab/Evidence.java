@@ -24,10 +24,10 @@ final class Evidence {
     }
 
     void emit(LabJournal journal, List<String> explanations) {
-        emitAs("evidence", journal, explanations);
+        journal.emit("evidence", fields(explanations));
     }
 
-    void emitAs(String type, LabJournal journal, List<String> explanations) {
-        journal.emit(type, "columns", columns, "rows", rows, "explanations", explanations);
+    Object[] fields(List<String> explanations) {
+        return new Object[] {"columns", columns, "rows", rows, "explanations", explanations};
     }
 }

@@ -76,6 +76,7 @@ public final class LabRun extends RecordedRun {
     private static final String PROBED = "probe_topic";
     private static final List<String> TOPICS = List.of(LOAD, CRITICAL, PROBED, TransactionalProducer.TOPIC);
     private static final int PARTITIONS = 8;
+    private static final int MAX_LIGHT_RATE = 1_000;
 
     /** The lab boots the cluster, creates the topics, runs the load test, and starts the producer and the consumers. */
     private static final int SETUP_STEPS = 5;
@@ -171,6 +172,9 @@ public final class LabRun extends RecordedRun {
         choice.shipped.readFiles();
         verdict.hasLoadTest = choice.records > 0;
         verdict.objectives = choice.objectives;
+        if (!verdict.hasLoadTest && choice.rate <= MAX_LIGHT_RATE && !isTrial) {
+            OptimizingCompiler.turnOff();
+        }
 
         ProgramCommand userProducer = choice.userProducer();
         ProgramCommand userGroup = choice.userGroup();
@@ -332,7 +336,7 @@ public final class LabRun extends RecordedRun {
         };
 
         consumers = new LabConsumers(rig, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
-        consumers.usesProcesses = !isTrial;
+        consumers.usesProcesses = !isTrial && !isDrill();
         consumers.shipped = choice.shipped.consumer;
         consumers.mayShortenSession = !isDrill() && consumers.shipped.path().isEmpty();
         transactions = new LabTransactions(cluster, journal, folder);

@@ -7,6 +7,7 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageGate;
 import scripts.lib.analysis.outage.OutageGate.Client;
 import scripts.lib.analysis.outage.OutageGate.Finding;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.analysis.outage.Range;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
@@ -28,7 +29,10 @@ final class SloTable {
 
     SloTable(List<Finding> findings, LabJournal journal) {
         this.journal = journal;
+        boolean hasFaults =
+                findings.stream().anyMatch(finding -> finding.outage().isPresent());
         List<Finding> parts = findings.stream()
+                .filter(finding -> !hasFaults || !isQuietTime(finding))
                 .flatMap(finding -> finding.byClient().stream())
                 .toList();
         List<String> columns = parts.stream().map(this::column).distinct().toList();
@@ -43,6 +47,13 @@ final class SloTable {
                 .collect(Collectors.groupingBy(Finding::subject, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .forEach(ofSubject -> addRow(ofSubject, columns));
+    }
+
+    /** The time between the faults gets a row only if something happened in it. */
+    private static boolean isQuietTime(Finding finding) {
+        return finding.outage().isEmpty()
+                && finding.objective().figure() == OutageObjective.Figure.STALL
+                && finding.result() == Result.PASS;
     }
 
     private String column(Finding part) {
@@ -114,6 +125,6 @@ final class SloTable {
     void emit() {
         Evidence table = new Evidence(headings);
         rows.forEach(row -> table.addRow(row.cells, row.result != Result.PASS));
-        table.emitAs("slo-table", journal, List.of());
+        journal.emit("slo-table", table.fields(List.of()));
     }
 }

@@ -37,6 +37,7 @@ public final class BuiltInGroup implements MemberFault.Group {
 
     private final ExperimentCluster cluster;
     private final String groupId;
+    private final String topic;
     private final Consumer<Map<String, Object>> listener;
     private final ProcessingGroup group;
     private MemberProcess pausedMember;
@@ -50,6 +51,7 @@ public final class BuiltInGroup implements MemberFault.Group {
         this.cluster = cluster;
         this.listener = listener;
         groupId = options.group;
+        topic = options.topic;
 
         Session step = cluster.connection("resilient-consumer", cluster.err(), listener);
         group = new ProcessingGroup(options, step, step);
@@ -86,7 +88,9 @@ public final class BuiltInGroup implements MemberFault.Group {
         // A group that has stopped can't be queried.
         Await.requireAlive(consumeTask);
 
-        await("caught-up", group.caughtUp());
+        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic)) {
+            await("caught-up", watch::hasCaughtUp);
+        }
         return true;
     }
 

@@ -120,8 +120,9 @@ public final class UserGroup {
 
     /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
-        Callable<Boolean> caughtUp = groupOffsets.caughtUp();
-        return program.awaitWhileRunning(cluster.patience(), caughtUp);
+        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic)) {
+            return program.awaitWhileRunning(cluster.patience(), watch::hasCaughtUp);
+        }
     }
 
     public int partitions() {

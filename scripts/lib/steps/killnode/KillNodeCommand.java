@@ -34,9 +34,10 @@ import scripts.lib.core.util.ExitCodes.Exit;
         name = "kill-node",
         header = {"./jbang kill-node controller --for 30s", "./jbang start-node all"},
         description = {
-            "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact"
-                    + " on the cluster. If the cluster would lose its quorum or a partition would go offline, the"
-                    + " command changes nothing and exits with code 12. Use --force to inject the fault anyway.",
+            "kill-node kills, stops, pauses or disconnects nodes. Before it injects a fault, it predicts the impact on"
+                + " the cluster. If the cluster would lose its quorum or a partition would go offline, the command"
+                + " changes nothing and exits with code 12. Use --force to inject the fault anyway. A fault that only"
+                + " stops acks=all writes doesn't need --force.",
             "",
             "start-node restores nodes after any of these faults, and waits until they have rejoined the quorum, if"
                     + " there is one. To wait for their replicas too, use 'watch-isr --until in-sync'."

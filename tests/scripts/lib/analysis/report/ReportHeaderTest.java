@@ -462,6 +462,19 @@ class ReportHeaderTest {
     }
 
     @Test
+    void comparesTheSettingsOfTheClients() throws Exception {
+        PlantedRun plain =
+                new PlantedRun().experiment("failover", "producerSettings", Map.of(), "consumerSettings", Map.of());
+        PlantedRun tuned = new PlantedRun().experiment("failover", "producerSettings", Map.of());
+        tuned.with("consumerSettings", Map.of("request.timeout.ms", "1000"));
+
+        assertContainsInOrder(
+                headerText(
+                        plain.writeAndRead(directory.resolve("plain")), tuned.writeAndRead(directory.resolve("tuned"))),
+                "These runs differ in the consumers' request.timeout.ms (default; 1000).");
+    }
+
+    @Test
     void comparesAllRecordedBrokerAndTopicSettings() throws Exception {
         Map<String, String> usual = Map.of("num.partitions", "8");
         Map<String, String> batched = Map.of("num.partitions", "8", "replica.fetch.min.bytes", "1048576");

@@ -83,7 +83,12 @@ class InvocationTest {
         String error = createTopic(CATALOG, "--list");
         assertTrue(error.contains("'jbang watch-isr@kraft-lab --once'"), error);
 
-        String help = createTopic(CATALOG, "--help");
+        String copy = createTopic(CATALOG, "--help");
+        assertTrue(copy.startsWith("Examples:\n  jbang CreateTopic.java test_topic"), copy);
+
+        Map<String, String> alias =
+                Map.of("JBANG_RUNTIME_SHELL", "bash", "JDK_JAVA_OPTIONS", "-Dkraft-lab.name=create-topic");
+        String help = createTopic(alias, "--help").replaceFirst("NOTE: .*\n", "");
         assertTrue(help.startsWith("Examples:\n  jbang create-topic@kraft-lab test_topic"), help);
         assertFalse(help.contains("./jbang"), help);
 

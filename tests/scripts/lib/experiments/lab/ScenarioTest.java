@@ -37,6 +37,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.steps.killnode.RuntimeKind;
 import support.AvoidsDefaultPorts;
 import support.Repository;
@@ -287,7 +288,7 @@ class ScenarioTest {
         assertEquals(2, run.code(), run.toString());
         assertEquals(
                 "'no-such' isn't a built-in scenario or a readable file. Specify a scenario file or one of these"
-                        + " scenarios: classic, rolling-restart, flapping,"
+                        + " scenarios: classic, failover, rolling-restart, flapping,"
                         + " pause-leader, lost-majority, slow-follower, coordinator-lost, rebalance-storm, zombie,"
                         + " replace-controller, rolling-upgrade, power-cut-one, power-cut-all,"
                         + " power-cut-rack, torn-write, isolated-leader, half-open, slow-link,"
@@ -393,7 +394,7 @@ class ScenarioTest {
     void builtInScenariosAreReadAndDocumented(String name) throws Exception {
         assertEquals(name, LabScenario.of(name, EN, ClusterRoles.CLASSIC).name);
         assertTrue(
-                LabScenario.BUILT_IN.contains(name) && LabScenario.BUILT_IN.size() == 25,
+                LabScenario.BUILT_IN.contains(name) && LabScenario.BUILT_IN.size() == 26,
                 LabScenario.BUILT_IN.toString());
         assertTrue(
                 Files.readString(Repository.ROOT.resolve("docs/guides/scenarios.md"))
@@ -571,5 +572,27 @@ class ScenarioTest {
     void linksAreNamedAsInScenarios() {
         Set<Link> links = new TreeSet<>(List.of(new Link(1, 2), new Link(2, 1), new Link(3, 1)));
         assertEquals("1-2, 3->1", Link.format(links));
+    }
+
+    @Test
+    void theDrillRecoversFromEachFaultBeforeTheNextOne() {
+        LabScenario drill = LabScenario.of(LabScenario.FAILOVER, EN, ClusterRoles.CLASSIC);
+        List<String> faults = new ArrayList<>();
+        boolean isInSync = true;
+        for (ScenarioAction action : drill.actions) {
+            if (action.fault().isPresent()) {
+                assertTrue(isInSync, action.toString());
+                faults.add(action.keyword() + " " + action.target());
+            }
+            isInSync = action.fault().isEmpty() && (isInSync || "in-sync".equals(action.target()));
+        }
+        assertEquals(9, Set.copyOf(faults).size(), faults.toString());
+
+        int actions = drill.actions.size();
+        assertEquals(
+                List.of("stop", "pause"),
+                drill.leaveOut(fault -> !fault.keyword().equals("kill")));
+        assertEquals(actions / 3, drill.actions.size());
+        assertEquals("kill", drill.actions.getFirst().keyword());
     }
 }

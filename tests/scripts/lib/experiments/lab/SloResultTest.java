@@ -1,0 +1,171 @@
+package scripts.lib.experiments.lab;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.*;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.OutageObjective;
+import scripts.lib.checks.delivery.PlantedVerdicts;
+import scripts.lib.checks.verdict.Result;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.experiments.engine.ClientSettings;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.options.checks.JUnitOption;
+import support.PlantedRun;
+
+/** Tests the verdict, the rows and the advice of lab --slo on planted runs, in which a fault begins at 4 s. */
+class SloResultTest {
+    private static final double FAULT_AT = 4;
+    private static final int END_AT = 50;
+
+    @TempDir
+    Path directory;
+
+    private final LabJournal journal = journal("en");
+
+    private static LabJournal journal(String language) {
+        var journal = new LabJournal(new Cli.Common(), LabRun.messages(language), Writer.nullWriter(), e -> {});
+        journal.brokerSettings = Map.of("num.partitions", "8");
+        journal.clientSettings = new ClientSettings(Optional.of(Map.of()), Optional.of(Map.of()));
+        return journal;
+    }
+
+    /** Node 1 leads the only partition. The times say how long after the fault each part has recovered. */
+    private static PlantedRun failover(String mode, double leader, double writes, double reads) {
+        PlantedRun run = clients(writes, reads).fault(FAULT_AT, 1, mode);
+        return run.led(FAULT_AT + leader, 0, 2, 4, 2, 3).restored(45, 1).led(46, 0, 2, 4, 1, 2, 3);
+    }
+
+    private static PlantedRun clients(double writes, double reads) {
+        PlantedRun run = new PlantedRun().experiment("failover", "run", "r1");
+        run.controller(0, 2, 7).led(1, 0, 1, 3, 1, 2, 3).producer(1, "start", "p");
+        run.member(1, "m-1", "member", "state", "start").assignment(1.1, "m-1", "assigned", 0);
+
+        for (int offset = 0; offset < 10 * (END_AT - 2); offset++) {
+            double sent = 2.05 + offset / 10.0;
+            double acknowledged = Math.max(sent + 0.01, sent < FAULT_AT ? 0 : FAULT_AT + writes);
+            double processed = Math.max(acknowledged + 0.01, sent < FAULT_AT ? 0 : FAULT_AT + reads);
+            run.ack(0, sent, acknowledged).with("offset", offset);
+            run.processed(processed + 0.1, sent, 0, 1).with("offset", offset);
+        }
+        return run.producer(END_AT + 1, "end", "p").member(END_AT + 2, "m-1", "member", "state", "end");
+    }
+
+    private SloResult judge(PlantedRun run, String objectives) throws Exception {
+        return judge(run, objectives, journal);
+    }
+
+    private SloResult judge(PlantedRun run, String objectives, LabJournal target) throws Exception {
+        List<OutageObjective> parsed = Stream.of(objectives.split(","))
+                .map(new OutageObjective.Parser()::convert)
+                .toList();
+        return new SloResult(OutageAnalysis.of(run.inOrder().write(directory).toFile()), parsed, target);
+    }
+
+    private static List<String> settingsIn(SloResult result) {
+        return result.details().stream()
+                .filter(paragraph -> paragraph.contains("governed by the "))
+                .map(paragraph -> paragraph.replaceFirst(".*governed by the (.*?)\\. .*", "$1"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        kill  | 9 | 9.2 | 9.3  | nodes' broker.session.timeout.ms=9000
+        pause | 2 | 30  | 30.1 | producer's request.timeout.ms=30000
+        pause | 2 | 2.2 | 30   | consumers' request.timeout.ms=30000
+        pause | 9 | 9.2 | 30   | consumers' request.timeout.ms=30000; nodes' broker.session.timeout.ms=9000
+        kill  | 2 | 2.2 | 30   | ""
+        stop  | 9 | 9.2 | 9.3  | ""
+        """)
+    void aMissNamesOnlyTheSettingsThatTookTheTime(
+            String mode, double leader, double writes, double reads, String expected) throws Exception {
+        SloResult result = judge(failover(mode, leader, writes, reads), "stall=5s");
+
+        assertEquals(Result.FAIL, result.result());
+        assertEquals(expected, String.join("; ", settingsIn(result)), result.message());
+        assertFalse(result.details().isEmpty());
+    }
+
+    @Test
+    void aTimeoutThatIsAlreadyShortIsNotBlamed() throws Exception {
+        Optional<Map<String, String>> tuned = Optional.of(Map.of("request.timeout.ms", "1000"));
+        journal.clientSettings = new ClientSettings(tuned, tuned);
+
+        assertEquals(List.of(), settingsIn(judge(failover("pause", 2, 20, 40), "stall=5s")));
+    }
+
+    @Test
+    void theValueOfAnExternalClustersSettingIsNotInvented() throws Exception {
+        journal.brokerSettings = Map.of();
+
+        assertEquals(
+                List.of("nodes' broker.session.timeout.ms, whose value the lab can't see (9000 by default)"),
+                settingsIn(judge(failover("kill", 9, 9.2, 9.3), "stall=5s")));
+    }
+
+    @Test
+    void aFailedMemberIsAFaultToo() throws Exception {
+        PlantedRun run = clients(0, 40).member(FAULT_AT, "m-2", "member", "state", "killed");
+
+        assertEquals(Result.PASS, judge(run, "stall=60s").result());
+        assertEquals(List.of("consumers' session.timeout.ms=45000"), settingsIn(judge(run, "stall=5s")));
+        assertEquals(Result.INCOMPLETE, judge(run, "controller=60s").result());
+        assertEquals(Result.INCOMPLETE, judge(clients(0, 0), "stall=60s").result());
+    }
+
+    @Test
+    void theTableAndJUnitSeparateTheProducerFromTheConsumers() throws Exception {
+        SloResult result = judge(failover("pause", 2, 2.25, 30.05), "stall=5s");
+        JUnitOption junit = new JUnitOption();
+        new CommandLine(junit).parseArgs("--junit=" + directory.resolve("junit.xml"));
+        result.addTo(junit);
+        junit.write("lab");
+
+        String table = result.table.text(TerminalWidth.NO_LIMIT);
+        assertTrue(table.matches("(?s).*PRODUCER +CONSUMERS +SLO\n1 .* 2\\.20 s +29\\.98 s +missed\n.*"), table);
+        String xml = Files.readString(directory.resolve("junit.xml"));
+        assertTrue(xml.matches("(?s).*name=\"stall=5s, producer [^\"]*\"(/>|></).*"), xml);
+        assertTrue(
+                xml.matches("(?s).*name=\"stall=5s, consumers [^\"]*\"><failure [^>]*request\\.timeout\\.ms=30000.*"),
+                xml);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stall=20s, 0, 0", "stall=5s, 0, 15", "stall=9.16s, 0, 15", "stall=5s, 3, 13"})
+    void aLossOutweighsAMiss(String objective, int lost, int exitCode) throws Exception {
+        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(100);
+        verdict.hasLoadTest = false;
+        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lost, 100)));
+        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(100));
+        verdict.objectives = List.of(new OutageObjective.Parser().convert(objective));
+        assertEquals(lost > 0 ? Cli.ANOMALY : Cli.INCOMPLETE, verdict.exitCode(), "The SLO hasn't been checked yet.");
+
+        verdict.slo = Optional.of(judge(failover("kill", 9, 9.2, 9.3), objective));
+        String message = verdict.sentence(journal.words, new LabFolder(directory, LabRun.FILES));
+
+        assertEquals(exitCode, verdict.exitCode());
+        assertTrue(message.startsWith(exitCode == Cli.OK ? "PASS: " : "FAIL: "), message);
+        assertEquals(exitCode != Cli.OK, message.contains("broker.session.timeout.ms=9000"), message);
+    }
+
+    @Test
+    void aRunInRussianGetsItsAdviceInRussian() throws Exception {
+        String message = judge(failover("pause", 9, 9.2, 30), "stall=5s,in-sync=1s", journal("ru"))
+                .message();
+
+        assertTrue(message.contains("request.timeout.ms=30000"), message);
+        assertFalse(message.contains(" the "), message);
+    }
+}

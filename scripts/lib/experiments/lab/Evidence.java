@@ -24,6 +24,10 @@ final class Evidence {
     }
 
     void emit(LabJournal journal, List<String> explanations) {
-        journal.emit("evidence", "columns", columns, "rows", rows, "explanations", explanations);
+        journal.emit("evidence", fields(explanations));
+    }
+
+    Object[] fields(List<String> explanations) {
+        return new Object[] {"columns", columns, "rows", rows, "explanations", explanations};
     }
 }

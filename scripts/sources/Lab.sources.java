@@ -78,6 +78,7 @@
 //SOURCES ../lib/experiments/lab/LabVerdict.java
 //SOURCES ../lib/experiments/lab/LoadReplication.java
 //SOURCES ../lib/experiments/lab/MissAdvice.java
+//SOURCES ../lib/experiments/lab/OptimizingCompiler.java
 //SOURCES ../lib/experiments/lab/ReplicaHistory.java
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: f3963010
+// The formatter notices an edit by this checksum: f617b141
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -292,7 +292,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    // ---- The engine: reaching the nodes ----
+    // ---- The engine ----
 
     /** The containers of the lab's Compose file. They are found by label, because others may have the same names. */
     public static class Docker extends DockerEngine implements NodeRuntime {
@@ -2324,7 +2324,7 @@ public class KillNode implements Callable<Integer> {
                 state = observer.await(
                         now -> now.isConclusive() && now.status() != QuorumStatus.LOST, clients.timeout());
                 if (state.status() == QuorumStatus.FAILED) {
-                    throw observer.quorumError;
+                    throw observer.quorumError();
                 }
             }
 
@@ -2445,7 +2445,8 @@ public class KillNode implements Callable<Integer> {
             try (ClusterObserver observer = ClusterObserver.open(clients, scopeFor(known))) {
                 ClusterState state = observer.await(this::isEnough, clients.timeout());
                 if (state.status() == QuorumStatus.FAILED) {
-                    String reason = "the request for the quorum failed: " + observer.quorumError.getMessage();
+                    String reason = "the request for the quorum failed: "
+                            + observer.quorumError().getMessage();
                     return Plan.unknown(fault, targets, reason);
                 }
                 return plan(fault, targets, state, observer.contact);
@@ -3204,10 +3205,10 @@ public class KillNode implements Callable<Integer> {
         public final Contact contact;
 
         /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
-        public boolean trustsSilence;
+        private boolean trustsSilence;
 
         /** The reason for the status FAILED. */
-        public volatile RuntimeException quorumError;
+        private volatile RuntimeException quorumError;
 
         private final Clients clients;
         private final Observations seen;
@@ -3293,6 +3294,10 @@ public class KillNode implements Callable<Integer> {
             long atMs = nowMs();
             Optional<Observations.Reply> reply = replyFor(errors, route);
             return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+        }
+
+        public RuntimeException quorumError() {
+            return quorumError;
         }
 
         /** Polls until the state meets the condition or the time is up, and returns the last state. */

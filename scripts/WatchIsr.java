@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 1c96c866
+// The formatter notices an edit by this checksum: b6399466
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -437,7 +437,7 @@ public class WatchIsr implements Callable<Integer> {
         Poller(Clients clients, WatchSettings settings) {
             this.clients = clients;
             observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
-            observer.trustsSilence |= settings.injectsFaults();
+            observer.trustSilenceIf(settings.injectsFaults());
             topicReader = new TopicReader(settings, observer.contact.view().isApacheKafka());
             topics = new AdminPoll<>(clients, observer.contact);
             sizes = new AdminPoll<>(clients, observer.contact);
@@ -459,7 +459,7 @@ public class WatchIsr implements Callable<Integer> {
             state = observer.judge();
 
             if (state.status() == QuorumStatus.FAILED && state.sample().isEmpty()) {
-                throw observer.quorumError;
+                throw observer.quorumError();
             }
 
             boolean isPermanent = error.filter(e -> e instanceof RuntimeException && !(e instanceof RetriableException))
@@ -2303,10 +2303,10 @@ public class WatchIsr implements Callable<Integer> {
         public final Contact contact;
 
         /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
-        public boolean trustsSilence;
+        private boolean trustsSilence;
 
         /** The reason for the status FAILED. */
-        public volatile RuntimeException quorumError;
+        private volatile RuntimeException quorumError;
 
         private final Clients clients;
         private final Observations seen;
@@ -2392,6 +2392,14 @@ public class WatchIsr implements Callable<Integer> {
             long atMs = nowMs();
             Optional<Observations.Reply> reply = replyFor(errors, route);
             return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+        }
+
+        public RuntimeException quorumError() {
+            return quorumError;
+        }
+
+        public void trustSilenceIf(boolean mayBePaused) {
+            trustsSilence |= mayBePaused;
         }
 
         /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */

@@ -34,6 +34,9 @@ import support.TestOrder;
 class FailoverDrillTest {
     private static final Path EXAMPLE = Repository.ROOT.resolve("examples/failover");
 
+    /** Neither a nor b is the active controller. */
+    private static final String NAMES = "name controller as c; name another as a; name another as b";
+
     @TempDir
     Path directory;
 
@@ -50,7 +53,8 @@ class FailoverDrillTest {
     }
 
     private String scenario(String steps) throws IOException {
-        String text = "set records 0\nset rate 50\n" + steps.replace("; ", "\n") + "\nawait writes\nawait caught-up\n";
+        String text = "set records 0\nset rate 50\n"
+                + steps.replace("NAMES", NAMES).replace("; ", "\n") + "\nawait writes\nawait caught-up\n";
         return Files.writeString(directory.resolve("scenario.txt"), text).toString();
     }
 
@@ -131,7 +135,7 @@ class FailoverDrillTest {
         pause leader:critical_data-0  | producer | request.timeout.ms=30000                 | ''
         pause coordinator:lab         | consumer | request.timeout.ms=30000                 | ''
         kill-member                   | consumer | session.timeout.ms=30000                 | session.timeout.ms=6000
-        cut 1-2                       | broker   | replica.lag.time.max.ms=20000            | replica.lag.time.max.ms=3000
+        NAMES; cut a-b                | broker   | replica.lag.time.max.ms=20000            | replica.lag.time.max.ms=3000
         """)
     void followingTheAdviceMeetsTheObjective(String steps, String kind, String slow, String fast) throws Exception {
         FinishedLab before = drill(scenario(steps), "stall=12s", Map.of(kind, slow));

@@ -55,8 +55,10 @@ final class Comparison {
 
         List<String> differences = describeDifferences(names, this::settingValues);
         differences.addAll(differingKafkaSettings(RunSummary::topicSettings));
-        differences.addAll(differingClientSettings("producer"));
-        differences.addAll(differingClientSettings("consumer"));
+        differingClientSettings("producer")
+                .forEach(entry -> differences.add(translator.translate("compare.producer-setting", entry)));
+        differingClientSettings("consumer")
+                .forEach(entry -> differences.add(translator.translate("compare.consumer-setting", entry)));
         int brokerDifferences =
                 differingKafkaSettings(Comparison::brokerSettings).size();
         if (brokerDifferences > 0) {
@@ -106,7 +108,6 @@ final class Comparison {
                         run -> Optional.ofNullable(run.clientSettings().get(client)))
                 .stream()
                 .filter(entry -> !entry.startsWith("acks "))
-                .map(entry -> translator.translate("compare." + client + "-setting", entry))
                 .toList();
     }
 

@@ -1,19 +1,21 @@
 package scripts.lib.analysis.report;
 
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import scripts.lib.core.events.Event;
 
 /** Renders a table that the lab has written, followed by its explanations. */
 final class EvidenceSection {
-    /** Maps the types of the events with such a table to the keys of their titles. */
-    static final Map<String, String> TITLES = Map.of("evidence", "evidence.title", "slo-table", "evidence.slo-title");
+    static final Set<String> EVENT_TYPES = Set.of("evidence", "slo-table");
 
     private static final int MAX_ITEMS = 500;
 
     private EvidenceSection() {}
 
     static Html render(Event evidence, ReportTranslator translator) {
+        String title = evidence.type().equals("evidence")
+                ? translator.translate("evidence.title")
+                : translator.translate("evidence.slo-title");
         Html table = Html.of("table").add(row("th", evidence.list("columns")));
         evidence.objects("rows").stream()
                 .limit(MAX_ITEMS)
@@ -22,7 +24,7 @@ final class EvidenceSection {
 
         return Html.of("div")
                 .with("class", "evidence")
-                .add(Html.of("h2", translator.translate(TITLES.get(evidence.type()))))
+                .add(Html.of("h2", title))
                 .add(Html.of("div").add(table))
                 .addAll(elements("p", evidence.list("explanations")));
     }

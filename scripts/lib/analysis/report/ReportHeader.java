@@ -66,14 +66,15 @@ final class ReportHeader {
         if (!run.origin().isEmpty()) {
             section.add(Html.of("p", run.origin()).with("class", "of"));
         }
-        if (!run.brokerSettings().isEmpty()) {
-            section.add(renderSettings("setting.broker-settings", run.brokerSettings()));
-        }
-        run.clientSettings().forEach((client, settings) -> {
-            if (!settings.isEmpty()) {
-                section.add(renderSettings("setting." + client + "-settings", settings));
-            }
-        });
+        addSettings(section, translator.translate("setting.broker-settings"), run.brokerSettings());
+        addSettings(
+                section,
+                translator.translate("setting.producer-settings"),
+                run.clientSettings().getOrDefault("producer", Map.of()));
+        addSettings(
+                section,
+                translator.translate("setting.consumer-settings"),
+                run.clientSettings().getOrDefault("consumer", Map.of()));
         if (!run.answers().isEmpty()) {
             section.add(GivenAnswer.renderSection(run.answers(), translator));
         }
@@ -83,14 +84,16 @@ final class ReportHeader {
         return section;
     }
 
-    private Html renderSettings(String titleKey, Map<String, String> settings) {
+    private static void addSettings(Html section, String title, Map<String, String> settings) {
         List<String> entries = settings.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())
                 .toList();
-        return Html.of("details")
-                .with("class", "of")
-                .add(Html.of("summary", translator.translate(titleKey)))
-                .add(Html.of("p", String.join(", ", entries)));
+        if (!entries.isEmpty()) {
+            section.add(Html.of("details")
+                    .with("class", "of")
+                    .add(Html.of("summary", title))
+                    .add(Html.of("p", String.join(", ", entries))));
+        }
     }
 
     /** While a run is in progress, now.js fills in the headline with the run's current state. */

@@ -330,7 +330,7 @@ final class RunModel {
     }
 
     private void unknown(Event event) {
-        if (EvidenceSection.TITLES.containsKey(event.type())) {
+        if (EvidenceSection.EVENT_TYPES.contains(event.type())) {
             tables.put(event.type(), event);
             return;
         }

@@ -63,7 +63,7 @@ final class QuorumQuery {
             case UNSUPPORTED -> QuorumHealth.UNKNOWN;
             case FAILED ->
                 unknown("the request failed: "
-                        + Cli.reason(observer.quorumError).replaceFirst("\\.$", ""));
+                        + Cli.reason(observer.quorumError()).replaceFirst("\\.$", ""));
             case DENIED -> unknown(Unchecked.NEEDS_DESCRIBE);
             case NOT_SHOWN, UNKNOWN -> unknown("the active controller didn't respond");
         };

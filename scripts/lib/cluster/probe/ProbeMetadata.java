@@ -111,7 +111,7 @@ final class ProbeMetadata {
                 case ACTIVE -> state.sample().orElseThrow();
                 case DENIED -> throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
                 case UNSUPPORTED -> throw new UnsupportedVersionException("The server doesn't describe a quorum.");
-                case FAILED -> throw observer.quorumError;
+                case FAILED -> throw observer.quorumError();
                 case NOT_SHOWN, NO_LEADER, LOST, UNKNOWN ->
                     throw new TimeoutException("no active controller responded");
             };

@@ -55,10 +55,10 @@ public final class ClusterObserver implements AutoCloseable {
     public final Contact contact;
 
     /** Set this if the caller may pause or disconnect all nodes. See {@link ClusterJudge}. */
-    public boolean trustsSilence;
+    private boolean trustsSilence;
 
     /** The reason for the status FAILED. */
-    public volatile RuntimeException quorumError;
+    private volatile RuntimeException quorumError;
 
     private final Clients clients;
     private final Observations seen;
@@ -144,6 +144,14 @@ public final class ClusterObserver implements AutoCloseable {
         long atMs = nowMs();
         Optional<Observations.Reply> reply = replyFor(errors, route);
         return () -> reply.ifPresent(result -> seen.onQuorumReplied(result, askedMs, atMs));
+    }
+
+    public RuntimeException quorumError() {
+        return quorumError;
+    }
+
+    public void trustSilenceIf(boolean mayBePaused) {
+        trustsSilence |= mayBePaused;
     }
 
     /** Call this for a watch without an end. See {@link Observations#followsNewCluster}. */

@@ -44,6 +44,11 @@ enum GoverningSetting {
         return valueIn(run).map(ms -> phaseMs <= MAX_TIMEOUTS_PER_PHASE * ms).orElse(true);
     }
 
+    /** Returns false if the timeout is known to be too long. It may have begun to run before the phase. */
+    boolean couldExpireIn(double phaseMs, LabJournal run) {
+        return valueIn(run).map(ms -> 2 * phaseMs >= ms).orElse(true);
+    }
+
     String describe(LabJournal run) {
         String setting = valueIn(run)
                 .map(ms -> key + "=" + ms)

@@ -170,6 +170,11 @@ public final class LabRun extends RecordedRun {
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
         UnusedSettings.report(choice, scenario, common);
         choice.shipped.readFiles();
+        String minIsr = choice.brokerProperties().values.getOrDefault("min.insync.replicas", "1");
+        Cli.require(
+                !isDrill() || !minIsr.strip().matches("[3-9]|[1-9]\\d+"),
+                "The drill's topics have three replicas, so min.insync.replicas=" + minIsr + " would stop all writes"
+                        + " at the first fault. Add --broker-property min.insync.replicas=2.");
         verdict.hasLoadTest = choice.records > 0;
         verdict.objectives = choice.objectives;
         if (!verdict.hasLoadTest && choice.rate <= MAX_LIGHT_RATE && !isTrial) {
@@ -338,7 +343,8 @@ public final class LabRun extends RecordedRun {
         consumers = new LabConsumers(rig, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
         consumers.usesProcesses = !isTrial && !isDrill();
         consumers.shipped = choice.shipped.consumer;
-        consumers.mayShortenSession = !isDrill() && consumers.shipped.path().isEmpty();
+        // The pause in the scenario zombie has to outlast the session.
+        consumers.mayShortenSession = consumers.shipped.path().isEmpty() ? !isDrill() : scenario.name.equals("zombie");
         transactions = new LabTransactions(cluster, journal, folder);
     }
 
@@ -362,7 +368,7 @@ public final class LabRun extends RecordedRun {
     private void reportUntested() {
         if (!verdict.skippedFaults.isEmpty()) {
             String faults = String.join(", ", verdict.skippedFaults);
-            reportUnchecked("fault", faults, journal.text("failover.skipped", faults));
+            reportUnchecked("fault", faults, journal.text("failover.skipped", faults, "{mode}"));
         }
         if (verdict.isGroupOwn && !choice.objectives.isEmpty()) {
             reportUnchecked("stall", "consumers", journal.text("slo.own-consumers"));
@@ -488,7 +494,10 @@ public final class LabRun extends RecordedRun {
             OutageFindings outages =
                     OutageAnalysis.of(folder.file("events.jsonl").toFile());
             verdict.slo = Optional.of(new SloResult(outages, choice.objectives, journal));
-            verdict.slo.get().emit();
+            verdict.slo.get().table.emit();
+            if (verdict.isDecidedBySlo()) {
+                verdict.slo.get().emitObjectives();
+            }
         }
         if (mystery != null) {
             mystery.gradeAnswers(verdict, notebookRun().command());

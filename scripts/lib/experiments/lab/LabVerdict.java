@@ -126,7 +126,7 @@ public final class LabVerdict extends RunVerdict {
     }
 
     /** Returns true if the checks and the user's programs have passed, so that the SLOs decide the verdict. */
-    private boolean isDecidedBySlo() {
+    boolean isDecidedBySlo() {
         RunResult run = runResult();
         return slo.isPresent()
                 && !isAborted()
@@ -192,7 +192,7 @@ public final class LabVerdict extends RunVerdict {
     @Override
     public String sentence(Messages words, LabFolder folder) {
         String text = isDecidedBySlo() ? slo.orElseThrow().message() : describeRun(words, folder);
-        if (!isDecidedBySlo() && slo.isPresent() && !isAborted()) {
+        if (!isDecidedBySlo() && slo.isPresent()) {
             text += "\n" + String.join("\n", slo.get().details());
         }
         return (text + "\n" + String.join(" ", unchecked)).strip();
@@ -367,6 +367,7 @@ public final class LabVerdict extends RunVerdict {
                     "transactions",
                     transactions.stream().map(Verdict::storedFields).toList());
         }
+        slo.ifPresent(result -> json.with("slo", result.result().word()));
         if (!unchecked.isEmpty()) {
             json.with("unchecked", List.copyOf(unchecked));
         }

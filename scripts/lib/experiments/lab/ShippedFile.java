@@ -56,7 +56,7 @@ record ShippedFile(Optional<Path> path, SortedMap<String, String> applied, List<
                     + "|(ssl|sasl|delegation|remote|log\\.cleaner)\\..*|log\\.preallocate|.*\\.auto\\.join\\.enable");
 
     /** In a damaged file, a line of a password or a key can take the place of a name. */
-    private static final Pattern PRINTABLE_NAME = Pattern.compile("[a-z][\\w-]*(\\.[\\w-]+)+");
+    private static final Pattern PRINTABLE_NAME = Pattern.compile("[a-z][a-z\\d_-]*(\\.[a-z\\d_-]+)+");
 
     enum Kind {
         PRODUCER(ProducerConfig::configDef),
@@ -120,9 +120,15 @@ record ShippedFile(Optional<Path> path, SortedMap<String, String> applied, List<
                     .filter(name -> !applied.containsKey(name))
                     .sorted()
                     .toList();
+            boolean isForeign = !file.isEmpty()
+                    && Collections.disjoint(file.keySet(), kind.definition.get().names());
             if (kind != Kind.BROKER) {
                 requireKafkasNames(file);
             }
+            Cli.require(
+                    !isForeign,
+                    "Cannot use " + path + ": it has no setting of a Kafka "
+                            + kind.name().toLowerCase(Locale.ROOT) + ". Use Kafka's own names, without a prefix.");
             return new ShippedFile(Optional.of(path), applied, setAside);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read " + path + ": " + TextFile.describeError(e) + ".");

@@ -55,8 +55,8 @@ final class SloResult {
         return OutageGate.objectivesWith(result(), findings);
     }
 
-    void emit() {
-        table.emit();
+    /** A missed objective becomes the report's headline, so call this only if it is also the run's verdict. */
+    void emitObjectives() {
         if (result() == Result.PASS) {
             journal.emit("objective", "met", true, "text", journal.text("gate.all-met", names()));
         }

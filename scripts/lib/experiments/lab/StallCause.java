@@ -86,7 +86,7 @@ enum StallCause {
         return switch (phase) {
             case BEFORE -> BEFORE_FAULT;
             case QUORUM -> ofLostQuorum(outage, all);
-            case ELECT -> ofElection(outage, all);
+            case ELECT -> ofElection(outage, all, run);
             case LEAD -> ofFailover(outage, all, run);
             case OPEN -> outage.hasRemark(Outage.Note.NO_QUORUM) ? NO_QUORUM_AT_END : NOT_ENDED;
             case ACK, COMMIT, OWNER, RECORD -> ofResponse(outage, all, run);
@@ -117,7 +117,7 @@ enum StallCause {
         boolean isTimedOut = isClassic
                 && findings.longestGroupStallMs() >= Math.floor(stallMs)
                 && findings.unattributed().stream().noneMatch(write -> 2 * write.ms() > stallMs)
-                && session.valueIn(run).filter(ms -> 2 * stallMs >= ms).isPresent()
+                && session.couldExpireIn(stallMs, run)
                 && session.canExplain(stallMs, run);
         return isTimedOut ? MEMBER_SESSION_TIMEOUT : UNEXPLAINED_RESPONSE;
     }
@@ -133,14 +133,16 @@ enum StallCause {
         return isHealed ? NO_QUORUM_UNTIL_HEALED : NO_QUORUM_UNTIL_RESTORED;
     }
 
-    private static StallCause ofElection(Outage outage, List<Outage> all) {
+    private static StallCause ofElection(Outage outage, List<Outage> all, LabJournal run) {
         InjectedFault fault = outage.fault().first();
         if (phaseMs(Gap.Phase.QUORUM, outage.worst()) > 0) {
             // Nodes must restart before they can vote, which takes longer than the election.
             return fault.endsProcess() ? NODE_STARTUP : UNEXPLAINED_ELECTION;
         }
 
-        boolean isTimedOut = isDetectedByTimeout(fault) && endedUnaided(Gap.Phase.ELECT, outage, all);
+        boolean isTimedOut = isDetectedByTimeout(fault)
+                && endedUnaided(Gap.Phase.ELECT, outage, all)
+                && GoverningSetting.QUORUM_FETCH.canExplain(phaseMs(Gap.Phase.ELECT, outage.worst()), run);
         return isTimedOut ? FETCH_TIMEOUT : UNEXPLAINED_ELECTION;
     }
 
@@ -154,12 +156,16 @@ enum StallCause {
         }
 
         InjectedFault fault = outage.fault().first();
-        if (fault.has(Effect.PARTITION)) {
-            return REPLICA_LAG_TIMEOUT;
-        }
-
         double failoverMs = phaseMs(Gap.Phase.LEAD, outage.worst());
         boolean fitsSessionTimeout = GoverningSetting.BROKER_SESSION.canExplain(failoverMs, run);
+        if (fault.has(Effect.PARTITION)) {
+            // A node that can't reach the active controller is fenced before its replicas count as lagging.
+            if (GoverningSetting.REPLICA_LAG.couldExpireIn(failoverMs, run)) {
+                return REPLICA_LAG_TIMEOUT;
+            }
+            return fitsSessionTimeout ? SESSION_TIMEOUT : UNEXPLAINED_REPLICAS;
+        }
+
         return isDetectedByTimeout(fault) && fitsSessionTimeout ? SESSION_TIMEOUT : UNEXPLAINED_REPLICAS;
     }
 

@@ -18,7 +18,7 @@ import scripts.lib.core.observer.ClusterObserver;
 /**
  * Finds the active controller of a KRaft cluster.
  *
- * <p>With Kafka's admin client, the answer is {@code admin.describeMetadataQuorum().quorumInfo().get().leaderId()}.
+ * <p>With Kafka's public API, you would call {@code Admin#describeMetadataQuorum}, and read the result's leader ID.
  * Here, the essential call is {@code client.send(QuorumRequests.request(), timeoutMs)}, in {@link ClusterObserver}. It
  * sends the same request to a node of the script's choice, so that a paused broker can't delay the result. Many tools
  * show {@code describeCluster().controller()} instead, but since KIP-590, that is a random live broker.

@@ -99,7 +99,7 @@ public final class Finder {
 
     private static void requireDescribable(ClusterState state, ClusterObserver observer) {
         if (state.status() == QuorumStatus.FAILED) {
-            throw observer.quorumError;
+            throw observer.quorumError();
         } else if (state.status() == QuorumStatus.UNSUPPORTED) {
             throw new UnsupportedVersionException("The cluster can't describe a metadata quorum.");
         } else if (state.status() == QuorumStatus.DENIED) {

@@ -33,7 +33,8 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
         try (ClusterObserver observer = ClusterObserver.open(clients, scopeFor(known))) {
             ClusterState state = observer.await(this::isEnough, clients.timeout());
             if (state.status() == QuorumStatus.FAILED) {
-                String reason = "the request for the quorum failed: " + observer.quorumError.getMessage();
+                String reason = "the request for the quorum failed: "
+                        + observer.quorumError().getMessage();
                 return Plan.unknown(fault, targets, reason);
             }
             return plan(fault, targets, state, observer.contact);

@@ -62,7 +62,7 @@ public record Selector(Clients clients, List<Target> known) {
         try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
             state = observer.await(now -> now.isConclusive() && now.status() != QuorumStatus.LOST, clients.timeout());
             if (state.status() == QuorumStatus.FAILED) {
-                throw observer.quorumError;
+                throw observer.quorumError();
             }
         }
 

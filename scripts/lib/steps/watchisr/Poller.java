@@ -46,7 +46,7 @@ final class Poller implements AutoCloseable {
     Poller(Clients clients, WatchSettings settings) {
         this.clients = clients;
         observer = ClusterObserver.open(clients, ClusterObserver.Scope.ALL_NODES);
-        observer.trustsSilence |= settings.injectsFaults();
+        observer.trustSilenceIf(settings.injectsFaults());
         topicReader = new TopicReader(settings, observer.contact.view().isApacheKafka());
         topics = new AdminPoll<>(clients, observer.contact);
         sizes = new AdminPoll<>(clients, observer.contact);
@@ -68,7 +68,7 @@ final class Poller implements AutoCloseable {
         state = observer.judge();
 
         if (state.status() == QuorumStatus.FAILED && state.sample().isEmpty()) {
-            throw observer.quorumError;
+            throw observer.quorumError();
         }
 
         boolean isPermanent = error.filter(e -> e instanceof RuntimeException && !(e instanceof RetriableException))

@@ -89,7 +89,8 @@ final class VerdictConsistencyCheck {
     }
 
     /**
-     * A run can fail without a failed check, because of a wrong answer, an unmet expectation or the student's program.
+     * A run can fail without a failed check, because of a wrong answer, an unmet expectation, an SLO or the student's
+     * program.
      * Only a run with the built-in consumer group has a {@code processing} field, so any other run may have used the
      * student's consumers.
      */
@@ -98,7 +99,8 @@ final class VerdictConsistencyCheck {
         boolean mayHaveUserProgram = verdictJson.has("program") || !verdictJson.has("processing");
         boolean hasUnmetExpectation =
                 verdictJson.objects("expectations").stream().anyMatch(result -> result.denies("met"));
-        return worstCheck == Result.FAIL || hasWrongAnswer || hasUnmetExpectation || mayHaveUserProgram;
+        boolean hasMissedSlo = verdictJson.text("slo", "").equals(Result.FAIL.word());
+        return worstCheck == Result.FAIL || hasWrongAnswer || hasUnmetExpectation || mayHaveUserProgram || hasMissedSlo;
     }
 
     private void checkCounts() {

@@ -133,6 +133,7 @@ class ShippedFileTest {
         PRODUCER | request.required.acks=1                                  | Did you mean acks?
         CONSUMER | {"session.timeout.ms": 6000}                             | JSON
         CONSUMER | session.timeout.ms=${SESSION}                            | session.timeout.ms
+        PRODUCER | kafka.request.timeout.ms=1500                            | without a prefix
         PRODUCER | acks=2                                                   | acks
         BROKER   | KAFKA_BROKER_SESSION_TIMEOUT_MS=3000                     | environment variables
         BROKER   | broker.session.timeout.ms=3s                             | broker.session.timeout.ms
@@ -146,10 +147,12 @@ class ShippedFileTest {
 
     @Test
     void aPasswordOnItsOwnLineIsNotListedAsAName() throws IOException {
-        ShippedFile file = read(Kind.PRODUCER, "ssl.key.password=\n" + MarkedPassword.VALUE + "\nacks=all\n");
+        ShippedFile file = read(
+                Kind.PRODUCER, "ssl.key.password=\n" + MarkedPassword.VALUE + "\neyJhbGci.eyJzdWIi.c2ln\nacks=all\n");
         String description = String.join("\n", file.describe(LabRun.messages("en")));
 
         assertTrue(description.contains("ssl.key.password"), description);
+        assertFalse(description.contains("eyJ"), description);
         MarkedPassword.assertAbsent(description, "The list");
     }
 

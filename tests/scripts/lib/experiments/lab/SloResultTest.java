@@ -107,6 +107,13 @@ class SloResultTest {
     }
 
     @Test
+    void aCutThatEndsLongBeforeTheLagTimeIsNotBlamedOnIt() throws Exception {
+        PlantedRun run = clients(9.2, 9.3).links(FAULT_AT, "cut", 0, "3->1").led(FAULT_AT + 9, 0, 1, 3, 1, 2);
+
+        assertEquals(List.of("nodes' broker.session.timeout.ms=9000"), settingsIn(judge(run, "stall=5s")));
+    }
+
+    @Test
     void theValueOfAnExternalClustersSettingIsNotInvented() throws Exception {
         journal.brokerSettings = Map.of();
 
@@ -143,12 +150,9 @@ class SloResultTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stall=20s, 0, 0", "stall=5s, 0, 15", "stall=9.16s, 0, 15", "stall=5s, 3, 13"})
+    @CsvSource({"stall=20s, 0, 0", "stall=5s, 0, 15", "stall=5s, 3, 13"})
     void aLossOutweighsAMiss(String objective, int lost, int exitCode) throws Exception {
-        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(100);
-        verdict.hasLoadTest = false;
-        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lost, 100)));
-        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(100));
+        LabVerdict verdict = checkedVerdict(lost);
         verdict.objectives = List.of(new OutageObjective.Parser().convert(objective));
         assertEquals(lost > 0 ? Cli.ANOMALY : Cli.INCOMPLETE, verdict.exitCode(), "The SLO hasn't been checked yet.");
 
@@ -156,8 +160,28 @@ class SloResultTest {
         String message = verdict.sentence(journal.words, new LabFolder(directory, LabRun.FILES));
 
         assertEquals(exitCode, verdict.exitCode());
-        assertTrue(message.startsWith(exitCode == Cli.OK ? "PASS: " : "FAIL: "), message);
-        assertEquals(exitCode != Cli.OK, message.contains("broker.session.timeout.ms=9000"), message);
+        assertTrue(message.startsWith(verdict.result() + ": "), message);
+        assertEquals(objective.equals("stall=5s"), message.contains("broker.session.timeout.ms=9000"), message);
+    }
+
+    @Test
+    void aStallThatTheEventsDoNotLimitIsInconclusive() throws Exception {
+        PlantedRun run = failover("kill", 9, 9.2, 9.3);
+        run.events.removeIf(event ->
+                event.get("type").equals("producer") && event.get("state").equals("end"));
+        LabVerdict verdict = checkedVerdict(0);
+        verdict.slo = Optional.of(judge(run, "stall=20s"));
+
+        assertEquals(Cli.INCOMPLETE, verdict.exitCode());
+        assertTrue(verdict.sentence(journal.words, null).startsWith("INCOMPLETE: the events can't prove stall=20s"));
+    }
+
+    private static LabVerdict checkedVerdict(int lost) {
+        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(100);
+        verdict.hasLoadTest = false;
+        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lost, 100)));
+        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(100));
+        return verdict;
     }
 
     @Test

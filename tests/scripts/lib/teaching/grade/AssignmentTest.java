@@ -119,4 +119,17 @@ class AssignmentTest {
         assertReported(
                 grade().exits(Cli.OK), "The machine was overloaded for 4.2 s", "fine; the machine was overloaded");
     }
+
+    @Test
+    void aMissedSloExplainsAFailureWithoutAFailedCheck() throws Exception {
+        Path verdict = run.resolve(RunFiles.VERDICT);
+        String failed = Files.readString(verdict).replaceFirst("\"pass\"", "\"fail\"");
+        Files.writeString(verdict, failed);
+        PlantedSubmission.updateChecksums(run);
+        assertTrue(grade().out().contains("but the worst check result"));
+
+        Files.writeString(verdict, failed.replaceFirst("\\{", "{\"slo\":\"fail\","));
+        PlantedSubmission.updateChecksums(run);
+        assertFalse(grade().out().contains("but the worst check result"));
+    }
 }

@@ -86,7 +86,7 @@ record ShippedFile(Optional<Path> path, SortedMap<String, String> applied, List<
             for (ConfigDef.ConfigKey key : definition.get().configKeys().values()) {
                 String value = properties.getProperty(key.name, "").strip();
                 if (key.name.equals(INSTANCE_ID) && !value.isEmpty()) {
-                    settings.put(key.name, LabConsumers.GROUP);
+                    settings.put(key.name, "lab");
                 } else if (properties.containsKey(key.name) && isPortable(key, value)) {
                     Object parsed = ConfigDef.parseType(key.name, value, key.type);
                     Optional.ofNullable(key.validator).ifPresent(rule -> rule.ensureValid(key.name, parsed));

@@ -196,7 +196,7 @@ class LabMessagesTest {
                                 + "|INTERRUPTED|acks|heartbeat|high"
                                 + " watermark|request|SIG\\w+|Java|kraft-lab|resilient-producer|events"
                                 + "|unfenced|librdkafka|flush|kill|stop|pause|disconnect"
-                                + "|KRaft|ZooKeeper|Compose|Ctrl-C|Enter|TCP|HTML",
+                                + "|KRaft|ZooKeeper|Compose|Ctrl-C|Enter|TCP|HTML|SLO",
                             "");
             assertFalse(
                     Pattern.compile("[A-Za-z]{2,}").matcher(rest).find(), key + " is half translated: " + ru.get(key));

@@ -99,7 +99,7 @@ class ReadmeBlocksTest {
 
     /** The limit would make this a test of the machine's speed. */
     private void checkTheDrill(String block) throws Exception {
-        TestCluster.Run run = user.paste(block.replace("stall=5s", "stall=25s"));
+        TestCluster.Run run = user.paste(block.replace("stall=8s", "stall=25s"));
 
         assertTrue(run.out().contains("\nPASS: every injected fault met stall=25s"), run.toString());
     }

@@ -26,7 +26,7 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: >
-          kraft-lab/jbang lab --scenario failover --slo stall=10s --junit failover.xml --out failover
+          kraft-lab/jbang lab --scenario failover --slo stall=8s --junit failover.xml --out failover
           --producer-config producer.properties --consumer-config consumer.properties
           --broker-config broker.properties
       - uses: actions/upload-artifact@v7

@@ -23,7 +23,7 @@ record Failover(FaultStep step, Replication.Recovery recovery) {
      *
      * @param during began before the failover was known to be over
      * @param late the first stall soon afterwards, because a client can be slow to notice
-     * @param atReturn began between the return of the nodes and their recovery
+     * @param atReturn began between the return of the nodes and their recovery, or repeated the late stall before that
      */
     record Waits(Track track, List<Wait> during, Optional<Wait> late, List<Wait> atReturn) {
         Stream<Wait> all() {
@@ -106,10 +106,17 @@ record Failover(FaultStep step, Replication.Recovery recovery) {
                 late = Optional.of(wait);
             } else if (wait.from() >= returnFrom && wait.from() <= returnUntil) {
                 atReturn.add(wait);
+            } else if (late.isPresent() && repeats(wait, atReturn.isEmpty() ? late.get() : atReturn.getLast())) {
+                atReturn.add(wait);
             }
         }
 
         return new Waits(track, during, late, atReturn);
+    }
+
+    /** A client that still uses the failed node stalls again as soon as its previous attempt has timed out. */
+    private boolean repeats(Wait wait, Wait previous) {
+        return wait.isStall() && wait.from() < step.restored() && wait.from() - previous.to() <= MIN_STALL_MICROS * 2;
     }
 
     private boolean followsClosely(Wait wait, List<Wait> earlier, Track track) {

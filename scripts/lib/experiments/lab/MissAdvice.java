@@ -29,7 +29,7 @@ final class MissAdvice {
     private record Delay(int fault, Client client, Phase phase, double ms, StallCause cause) {
         /** Delays with the same key share a paragraph. */
         List<Object> key() {
-            return List.of(client, phase, cause);
+            return List.of(client, cause);
         }
     }
 
@@ -131,6 +131,16 @@ final class MissAdvice {
     }
 
     private String describe(List<Delay> longestFirst) {
+        String phases = longestFirst.stream()
+                .collect(Collectors.groupingBy(Delay::phase, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(this::describePhase)
+                .collect(Collectors.joining(" "));
+        return phases + " " + advise(longestFirst.getFirst().cause);
+    }
+
+    private String describePhase(List<Delay> longestFirst) {
         Delay longest = longestFirst.getFirst();
         List<String> faults = longestFirst.stream()
                 .map(Delay::fault)
@@ -138,14 +148,13 @@ final class MissAdvice {
                 .sorted()
                 .map(String::valueOf)
                 .toList();
-        String time = journal.text(
+        return journal.text(
                 "slo.phase." + longest.client,
                 faults.size() == 1
                         ? journal.text("gate.fault", longest.fault)
                         : journal.text("slo.faults", String.join(", ", faults)),
                 longest.ms / MS_PER_SECOND,
                 journal.text("phase." + longest.phase));
-        return time + " " + advise(longest.cause);
     }
 
     private String advise(StallCause cause) {

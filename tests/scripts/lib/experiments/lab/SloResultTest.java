@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,10 @@ class SloResultTest {
     }
 
     private static PlantedRun clients(double writes, double reads) {
+        return clients(writes, _ -> FAULT_AT + reads);
+    }
+
+    private static PlantedRun clients(double writes, DoubleUnaryOperator earliestProcessing) {
         PlantedRun run = new PlantedRun().experiment("failover", "run", "r1");
         run.controller(0, 2, 7).led(1, 0, 1, 3, 1, 2, 3).producer(1, "start", "p");
         run.member(1, "m-1", "member", "state", "start").assignment(1.1, "m-1", "assigned", 0);
@@ -55,7 +60,8 @@ class SloResultTest {
         for (int offset = 0; offset < 10 * (END_AT - 2); offset++) {
             double sent = 2.05 + offset / 10.0;
             double acknowledged = Math.max(sent + 0.01, sent < FAULT_AT ? 0 : FAULT_AT + writes);
-            double processed = Math.max(acknowledged + 0.01, sent < FAULT_AT ? 0 : FAULT_AT + reads);
+            double processed =
+                    Math.max(acknowledged + 0.01, sent < FAULT_AT ? 0 : earliestProcessing.applyAsDouble(sent));
             run.ack(0, sent, acknowledged).with("offset", offset);
             run.processed(processed + 0.1, sent, 0, 1).with("offset", offset);
         }
@@ -96,6 +102,18 @@ class SloResultTest {
         assertEquals(Result.FAIL, result.result());
         assertEquals(expected, String.join("; ", settingsIn(result)), result.message());
         assertFalse(result.details().isEmpty());
+    }
+
+    /** A member gives up each commit to a silent coordinator after 10 s, processes a batch, and commits again. */
+    @Test
+    void repeatedStallsDuringAFaultAreNotBetweenTheFaults() throws Exception {
+        PlantedRun run = clients(2.2, sent -> sent > 34 ? 0 : FAULT_AT + 10 * Math.ceil((sent - FAULT_AT) / 10));
+        run.fault(FAULT_AT, 1, "pause").led(6, 0, 2, 4, 2, 3).restored(45, 1).led(46, 0, 2, 4, 1, 2, 3);
+
+        SloResult result = judge(run, "stall=5s");
+
+        assertEquals(Result.FAIL, result.result());
+        assertFalse(result.table.markdown().contains("between"), result.table.markdown());
     }
 
     @Test

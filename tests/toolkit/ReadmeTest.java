@@ -42,12 +42,12 @@ class ReadmeTest {
     @Test
     void aScriptIsPreparedBeforeItRunsBesideAnother() throws Exception {
         Matcher command = Pattern.compile("(?m)^jbang (?:build )?(\\S+)@kraft-lab(.*)")
-                .matcher(Files.readString(Repository.ROOT.resolve("README.md")));
+                .matcher(Files.readString(Repository.ROOT.resolve("README.md")).replace("\\\n", ""));
         Set<String> prepared = new HashSet<>();
         int concurrent = 0;
 
         while (command.find()) {
-            if (command.group(2).contains("| jbang") || command.group(2).endsWith("&")) {
+            if (command.group(2).contains("| jbang") || command.group(2).contains(" & ")) {
                 assertTrue(prepared.contains(command.group(1)), command.group());
                 concurrent++;
             }

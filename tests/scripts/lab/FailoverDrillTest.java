@@ -130,12 +130,12 @@ class FailoverDrillTest {
     @Tag("nightly")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        kill follower:critical_data-0 | broker   | broker.session.timeout.ms=16000          | ''
-        pause controller              | broker   | controller.quorum.fetch.timeout.ms=16000 | ''
-        pause leader:critical_data-0  | producer | request.timeout.ms=30000                 | ''
-        pause coordinator:lab         | consumer | request.timeout.ms=30000                 | ''
-        kill-member                   | consumer | session.timeout.ms=30000                 | session.timeout.ms=6000
-        NAMES; cut a-b                | broker   | replica.lag.time.max.ms=20000            | replica.lag.time.max.ms=3000
+        kill follower:critical_data-0 | broker | broker.session.timeout.ms=16000 | ''
+        pause controller | broker | controller.quorum.fetch.timeout.ms=16000 | ''
+        pause leader:critical_data-0 | producer | request.timeout.ms=30000 | ''
+        pause coordinator:lab | consumer | request.timeout.ms=30000 | ''
+        kill-member | consumer | session.timeout.ms=30000 | session.timeout.ms=6000
+        NAMES; cut a-b | broker | replica.lag.time.max.ms=20000 | replica.lag.time.max.ms=3000
         """)
     void followingTheAdviceMeetsTheObjective(String steps, String kind, String slow, String fast) throws Exception {
         FinishedLab before = drill(scenario(steps), "stall=12s", Map.of(kind, slow));

@@ -202,6 +202,7 @@ public final class LabRun extends RecordedRun {
         LabClients.checkProducers(file);
         if (userGroup == null) {
             LabClients.checkGroup(connection);
+            // This call rejects settings that the protocol has no use for, before the cluster starts.
             new GroupSettings().follow(choice.shipped.consumer.over(connection), option -> false);
         }
         verdict.loadAcks = ProducerFile.acksIn(file).orElse(LabLoadTest.DEFAULT_ACKS);

@@ -15,6 +15,7 @@ import scripts.lib.experiments.engine.LabJournal;
 /** Says which phase made a run miss an SLO, and which setting governs that phase. {@link StallCause} decides that. */
 final class MissAdvice {
     private static final double MS_PER_SECOND = 1e3;
+    private static final double MICROS_PER_MS = 1e3;
 
     /** A record that its producer delivers late is also late for its consumer, who can't do anything about that. */
     private static final double CONSUMERS_OWN_MS = 1_000;
@@ -171,7 +172,7 @@ final class MissAdvice {
 
         boolean isOfMembers = miss.outage().isEmpty() && findings.hasClientFaults();
         StallCause cause = isOfMembers
-                ? StallCause.ofFailedMember(miss.range().least() / MS_PER_SECOND, findings, journal)
+                ? StallCause.ofFailedMember(miss.range().least() / MICROS_PER_MS, findings, journal)
                 : StallCause.UNEXPLAINED_RESPONSE;
         return miss.text() + " " + advise(cause);
     }

@@ -74,6 +74,7 @@
 //SOURCES ../lib/experiments/lab/LabSettings.java
 //SOURCES ../lib/experiments/lab/LabSummary.java
 //SOURCES ../lib/experiments/lab/LabSurvivor.java
+//SOURCES ../lib/experiments/lab/LabTopics.java
 //SOURCES ../lib/experiments/lab/LabTransactions.java
 //SOURCES ../lib/experiments/lab/LabVerdict.java
 //SOURCES ../lib/experiments/lab/LoadReplication.java
@@ -95,7 +96,6 @@
 //SOURCES ../lib/experiments/workload/AckHistory.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
-//SOURCES ../lib/experiments/workload/CatchUpWatch.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducerFile.java

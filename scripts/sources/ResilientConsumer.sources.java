@@ -1,5 +1,6 @@
 // Generated for scripts/ResilientConsumer.java by './jbang format'. Do not edit.
 //SOURCES OwnFiles.sources.java
+//SOURCES ../lib/clients/group/CatchUpWatch.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java

@@ -181,18 +181,13 @@ public final class OutageTable {
         if (range.isClose() && observedMs != null) {
             return words.text(key, Math.clamp(observedMs / 1e3, range.least() / 1e6, range.most() / 1e6));
         }
-        if (range.isClose() && range.least() == 0) {
-            return NONE;
+        if (range.isClose()) {
+            return range.least() == 0 ? NONE : words.text(key, range.most() / 1e6);
         }
-
-        String least = words.text(key, range.least() / 1e6);
-        if (!range.isBounded()) {
-            String unconfirmed = observedMs == null ? NONE : words.text(key, observedMs / 1e3) + "?";
-            return range.least() == 0 ? unconfirmed : words.text("outages.at-least", least);
+        if (range.isUnknown()) {
+            return observedMs == null ? NONE : words.text(key, observedMs / 1e3) + "?";
         }
-
-        String most = words.text(key, range.most() / 1e6);
-        return range.isClose() ? most : words.text("outages.range", least, most);
+        return range.describeBounds(words, key);
     }
 
     private String after(Outage outage, Instant moment) {

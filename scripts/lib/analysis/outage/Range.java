@@ -3,6 +3,7 @@ package scripts.lib.analysis.outage;
 import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
 
 import scripts.lib.checks.verdict.Result;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
@@ -16,6 +17,7 @@ public record Range(long least, long most, Lack lack) {
 
     private static final long CLOSE_MICROS = 250_000;
     private static final double CLOSE_SHARE = 0.1;
+    private static final double MICROS_PER_SECOND = 1e6;
 
     /** Each constant has advice in the messages on outages. */
     public enum Lack {
@@ -73,6 +75,18 @@ public record Range(long least, long most, Lack lack) {
     /** Returns true if one number describes the figure well enough. */
     public boolean isClose() {
         return isBounded() && most - least <= Math.max(CLOSE_MICROS, CLOSE_SHARE * most);
+    }
+
+    /** Describes a range that isn't close, and has a bound. The message with the given key formats the seconds. */
+    public String describeBounds(Messages words, String key) {
+        String lowest = words.text(key, least / MICROS_PER_SECOND);
+        return isBounded()
+                ? words.text("outages.range", lowest, words.text(key, most / MICROS_PER_SECOND))
+                : words.text("outages.at-least", lowest);
+    }
+
+    public boolean isUnknown() {
+        return least == 0 && !isBounded();
     }
 
     Result against(long limitMicros) {

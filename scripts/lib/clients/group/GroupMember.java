@@ -73,6 +73,8 @@ class GroupMember implements Runnable {
     private Consumer<byte[], byte[]> consumer;
     /** When the commit that is under way began; 0: none is, or the client commits by itself. */
     private long committingSince;
+
+    private long assignedAt;
     /** Whether the last commit was late and had no answer. */
     private boolean unanswered;
 
@@ -97,6 +99,11 @@ class GroupMember implements Runnable {
 
     Consumer<byte[], byte[]> consumer() {
         return consumer;
+    }
+
+    boolean commitsAutomatically() {
+        return Boolean.parseBoolean(String.valueOf(settings.clients.consumer.get("enable.auto.commit"))
+                .strip());
     }
 
     /** Has it leave the group, from another thread: first it commits what it has processed. */
@@ -261,8 +268,11 @@ class GroupMember implements Runnable {
     private void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
         Map<TopicPartition, Long> positions = new HashMap<>();
         offsets.forEach((p, offset) -> positions.put(p, offset.offset()));
+
+        // The client doesn't say when it sent an automatic commit, and a paused member hears the response much later.
+        long earliest = commitsAutomatically() ? assignedAt : ledger.now();
         try {
-            ledger.offsets("committed", positions, committingSince > 0 ? committingSince : ledger.now());
+            ledger.offsets("committed", positions, committingSince > 0 ? committingSince : earliest);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -310,6 +320,7 @@ class GroupMember implements Runnable {
 
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            assignedAt = ledger.now();
             owned.addAll(partitions);
             note("assigned", partitions);
         }

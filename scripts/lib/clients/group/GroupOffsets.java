@@ -1,13 +1,11 @@
 package scripts.lib.clients.group;
 
 import java.util.*;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
 
@@ -95,34 +93,17 @@ public final class GroupOffsets {
         return offsets;
     }
 
-    /** Returns the condition that the group has committed all that is in the topic now. */
-    Callable<Boolean> caughtUp() throws Exception {
-        Map<TopicPartition, Long> ends = endsToCommit();
-        return () -> hasPassed(ends);
-    }
-
     /** Returns the end offsets of the partitions that have records. */
-    public Map<TopicPartition, Long> endsToCommit() throws Exception {
+    Map<TopicPartition, Long> endsToCommit() throws Exception {
         Map<TopicPartition, Long> ends = ends(OffsetSpec.latest());
         Map<TopicPartition, Long> starts = ends(OffsetSpec.earliest());
         ends.keySet().removeIf(p -> starts.get(p) >= ends.get(p));
         return ends;
     }
 
-    public boolean hasCommitted(Map<TopicPartition, Long> ends) throws Exception {
+    boolean hasCommitted(Map<TopicPartition, Long> ends) throws Exception {
         Map<TopicPartition, Long> committed = committed();
         return ends.entrySet().stream().allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
-    }
-
-    private boolean hasPassed(Map<TopicPartition, Long> ends) throws Exception {
-        try {
-            return hasCommitted(ends);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RetriableException) {
-                return false; // the coordinator may be on its way to another node
-            }
-            throw e;
-        }
     }
 
     /** Returns true if the coordinator knows this many members, and waits for some of them to rejoin. */

@@ -61,11 +61,13 @@ public final class GroupSettings {
         }
 
         // A share group has no offsets to commit.
-        boolean commitsAutomatically =
-                find(file, "enable.auto.commit", true, false).orElse(false);
-        if (commitsAutomatically && !isChosen.test("--mode") && protocol != GroupProtocol.SHARE) {
+        if (enablesAutoCommit(file) && !isChosen.test("--mode") && protocol != GroupProtocol.SHARE) {
             mode = ProcessingMode.AUTO_COMMIT;
         }
+    }
+
+    public static boolean enablesAutoCommit(Properties file) {
+        return find(file, "enable.auto.commit", true, false).orElse(false);
     }
 
     public static Optional<GroupProtocol> protocolIn(Properties file) {

@@ -55,6 +55,18 @@ final class MemberModes {
         }
     }
 
+    /** The client commits during a later poll, so processing before that poll gives at-least-once semantics. */
+    record ProcessBeforeNextPoll(GroupMember member) implements GroupMember.Processing {
+        @Override
+        public void accept(ConsumerRecords<byte[], byte[]> records) throws Exception {
+            member.processAndFlush(records);
+        }
+    }
+
+    static GroupMember.Processing atLeastOnce(GroupMember member) {
+        return member.commitsAutomatically() ? new ProcessBeforeNextPoll(member) : new ProcessThenCommit(member);
+    }
+
     /** At most once: a record is processed when its commit is confirmed. Whoever dies in between skips it. */
     static final class CommitThenProcess implements GroupMember.Processing {
         private final GroupMember member;

@@ -136,11 +136,6 @@ public final class ProcessingGroup {
         return partitions;
     }
 
-    /** Returns the condition that the group has committed all that is in the topic now. */
-    public Callable<Boolean> caughtUp() throws Exception {
-        return offsets.caughtUp();
-    }
-
     // ---- Before the first record ----
 
     private void requireValidOptions() {
@@ -217,7 +212,7 @@ public final class ProcessingGroup {
                 id,
                 notes,
                 switch (options.mode) {
-                    case AT_LEAST_ONCE -> MemberModes.ProcessThenCommit::new;
+                    case AT_LEAST_ONCE -> MemberModes::atLeastOnce;
                     case AT_MOST_ONCE -> MemberModes.CommitThenProcess::new;
                     case AUTO_COMMIT -> MemberModes.HandOver::new;
                     case EXACTLY_ONCE -> TransactionalCopy::new;
@@ -330,9 +325,13 @@ public final class ProcessingGroup {
     private void awaitEnd() throws Exception {
         long deadline = System.nanoTime() + options.duration.toNanos();
         long step = options.untilCaughtUp ? Math.min(200, options.duration.toMillis()) : options.duration.toMillis();
-        Callable<Boolean> isDone = options.untilCaughtUp ? caughtUp() : () -> false;
-        while (!stopping.await(step, TimeUnit.MILLISECONDS)) {
-            if (System.nanoTime() - deadline >= 0 || isDone.call()) return;
+        boolean isShareGroup = options.protocol == GroupProtocol.SHARE;
+        try (var watch = new CatchUpWatch(connection.clients(), options.group, options.topic, isShareGroup)) {
+            while (!stopping.await(step, TimeUnit.MILLISECONDS)) {
+                if (System.nanoTime() - deadline >= 0 || (options.untilCaughtUp && watch.hasCaughtUp())) {
+                    return;
+                }
+            }
         }
     }
 

@@ -1,9 +1,9 @@
 package scripts.lib.experiments.lab;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import scripts.lib.clients.group.GroupSettings;
-import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.steps.resilientproducer.SendSettings;
@@ -21,12 +21,16 @@ final class LabClients {
                         + " setting, use failover-matrix.");
     }
 
+    /** Rejects the settings that the group's protocol has no use for. */
     static void checkGroup(Properties file) {
-        GroupSettings group = new GroupSettings();
-        group.follow(file, option -> false);
+        new GroupSettings().follow(file, option -> false);
+    }
+
+    static void checkDrillBrokers(Map<String, String> settings) {
+        String minIsr = settings.getOrDefault("min.insync.replicas", "1");
         Cli.require(
-                group.mode == ProcessingMode.AT_LEAST_ONCE,
-                "The lab's consumers commit after processing, so remove enable.auto.commit=true from the client"
-                        + " properties. To test that setting, use 'failover-matrix --consumers auto-commit'.");
+                !minIsr.strip().matches("[3-9]|[1-9]\\d+"),
+                "The drill's topics have three replicas, so min.insync.replicas=" + minIsr + " would stop all writes"
+                        + " at the first fault. Add --broker-property min.insync.replicas=2.");
     }
 }

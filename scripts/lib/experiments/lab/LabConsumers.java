@@ -16,7 +16,6 @@ import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
-import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.experiments.engine.LabJournal;
@@ -34,6 +33,8 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     static final String GROUP = "lab";
 
     static final int MEMBERS = 3;
+
+    private static final String AUTO_COMMIT = "enable.auto.commit";
 
     private final ExperimentCluster cluster;
     private final LabJournal journal;
@@ -98,8 +99,11 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     private GroupSettings ownSettings() throws IOException {
         Properties file = shipped.over(cluster.session.client());
         GroupSettings options = new GroupSettings();
-        options.follow(file, option -> false);
+        options.follow(file, "--mode"::equals);
         options.commandProperties = new ArrayList<>(shipped.pairs());
+        if (GroupSettings.enablesAutoCommit(file) && !shipped.applied().containsKey(AUTO_COMMIT)) {
+            options.commandProperties.add(AUTO_COMMIT + "=true");
+        }
         if (mayShortenSession) {
             options.commandProperties.addAll(BuiltInGroup.shortSession(options.protocol, file));
         }
@@ -114,20 +118,20 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
 
         GroupSettings options = ownSettings();
         Properties effective = (Properties) cluster.session.client().clone();
-        effective.put("enable.auto.commit", String.valueOf(options.mode == ProcessingMode.AUTO_COMMIT));
+        effective.put(AUTO_COMMIT, "false");
         effective.putAll(ClientHints.parse(options.commandProperties));
         return Optional.of(ShippedFile.Kind.CONSUMER.tuningIn(effective));
     }
 
     private void beginOwn() throws Exception {
         GroupSettings options = ownSettings();
-        boolean commitsAutomatically = options.mode == ProcessingMode.AUTO_COMMIT;
+        boolean commitsAutomatically = GroupSettings.enablesAutoCommit(shipped.over(cluster.session.client()));
         String command = "resilient-consumer --group " + name + " --members " + MEMBERS
                 + (usesProcesses ? " --processes" : "") + " --ledger consumers.jsonl";
         journal.begin(
                 journal.text("consumers.title"),
                 command
-                        + (commitsAutomatically ? " --mode auto-commit" : "")
+                        + (commitsAutomatically ? " --mode at-least-once" : "")
                         + ShippedFile.asOptions(options.commandProperties));
         journal.ask("consumers.question");
         sayOtherName();

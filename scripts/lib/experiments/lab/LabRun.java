@@ -8,17 +8,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.transactions.TransactionVerdict;
-import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -30,8 +27,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.core.connection.Clients;
-import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.ClientSettings;
 import scripts.lib.experiments.engine.LabFolder;
@@ -48,11 +43,8 @@ import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProgramCommand;
-import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.options.checks.StoredOptions;
-import scripts.lib.steps.createtopic.Creator;
-import scripts.lib.steps.createtopic.TopicLayout;
 import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.steps.watchisr.Snapshot;
 import scripts.lib.teaching.mystery.MysteryFault;
@@ -73,9 +65,6 @@ public final class LabRun extends RecordedRun {
 
     private static final String LOAD = LabLoadTest.TOPIC;
     private static final String CRITICAL = LabProducer.TOPIC;
-    private static final String PROBED = "probe_topic";
-    private static final List<String> TOPICS = List.of(LOAD, CRITICAL, PROBED, TransactionalProducer.TOPIC);
-    private static final int PARTITIONS = 8;
     private static final int MAX_LIGHT_RATE = 1_000;
 
     /** The lab boots the cluster, creates the topics, runs the load test, and starts the producer and the consumers. */
@@ -170,16 +159,11 @@ public final class LabRun extends RecordedRun {
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
         UnusedSettings.report(choice, scenario, common);
         choice.shipped.readFiles();
-        String minIsr = choice.brokerProperties().values.getOrDefault("min.insync.replicas", "1");
-        Cli.require(
-                !isDrill() || !minIsr.strip().matches("[3-9]|[1-9]\\d+"),
-                "The drill's topics have three replicas, so min.insync.replicas=" + minIsr + " would stop all writes"
-                        + " at the first fault. Add --broker-property min.insync.replicas=2.");
+        if (isDrill()) {
+            LabClients.checkDrillBrokers(choice.brokerProperties().values);
+        }
         verdict.hasLoadTest = choice.records > 0;
         verdict.objectives = choice.objectives;
-        if (!verdict.hasLoadTest && choice.rate <= MAX_LIGHT_RATE && !isTrial) {
-            OptimizingCompiler.turnOff();
-        }
 
         ProgramCommand userProducer = choice.userProducer();
         ProgramCommand userGroup = choice.userGroup();
@@ -201,19 +185,20 @@ public final class LabRun extends RecordedRun {
         Properties file = choice.shipped.producer.over(connection);
         LabClients.checkProducers(file);
         if (userGroup == null) {
-            LabClients.checkGroup(connection);
-            // This call rejects settings that the protocol has no use for, before the cluster starts.
-            new GroupSettings().follow(choice.shipped.consumer.over(connection), option -> false);
+            LabClients.checkGroup(choice.shipped.consumer.over(connection));
         }
         verdict.loadAcks = ProducerFile.acksIn(file).orElse(LabLoadTest.DEFAULT_ACKS);
 
         LabFolder directory = output.directory == null
                 ? LabFolder.create(Clock.systemDefaultZone(), FILES)
                 : new LabFolder(output.directory, FILES);
-        open(directory, words, () -> prepareCluster(words), TOPICS, List.of(LOAD, CRITICAL));
+        open(directory, words, () -> prepareCluster(words), LabTopics.ALL, List.of(LOAD, CRITICAL));
         journal.identity = LabIdentity.forNewRun(choice.mystery.student());
         prepareScreen();
         prepareWorkloads(userProducer, userGroup, file);
+        if (!verdict.hasLoadTest && choice.rate <= MAX_LIGHT_RATE && !isTrial) {
+            OptimizingCompiler.turnOff();
+        }
     }
 
     private LabScenario readScenario(Messages words, ClusterRoles roles) {
@@ -281,8 +266,7 @@ public final class LabRun extends RecordedRun {
 
         // An existing cluster or the user's programs can have further topics and groups.
         if (planned.willBeNew() && choice.userProducer() == null && choice.userGroup() == null) {
-            List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
-            ScenarioTargets.checkTopics(scenario, topics, PARTITIONS);
+            ScenarioTargets.checkTopics(scenario, LabTopics.of(scenario), LabTopics.PARTITIONS);
 
             // Kafka 3 names a coordinator even for a group that doesn't exist.
             if (choice.settings.kafka == null) {
@@ -292,7 +276,7 @@ public final class LabRun extends RecordedRun {
     }
 
     private ProcessCluster embeddedCluster(Messages words) {
-        ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
+        ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(LabTopics.ALL), common, words)
                 .require(scenario.settings.clusterRequest(choice.settings.kafka));
         embedded.brokerProperties = choice.brokerProperties();
         if (choice.settings.batchReplication) {
@@ -393,7 +377,7 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void setUp() throws Exception {
         verdict.checkAdvice = isClusterLeft() && !isTrial ? CheckAdvice.SHOWN : CheckAdvice.OMITTED;
-        createTopics();
+        LabTopics.create(LabTopics.of(scenario), choice.settings, rig, common);
         if (verdict.hasLoadTest) {
             rig.watch().pollRarely();
             new LabLoadTest(cluster, journal, folder).run(choice.records, choice.shipped.producer);
@@ -404,33 +388,6 @@ public final class LabRun extends RecordedRun {
         ReportedStoredStep stored = new ReportedStoredStep(choice, journal, cluster.session);
         ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder, cluster.session.logs());
         checks = new LabChecks(rig, folder, verdict, stored, processed);
-    }
-
-    private void createTopics() throws Exception {
-        int replicas = cluster.roles().replicas();
-        List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
-        journal.begin(
-                journal.text("topics.title"),
-                "create-topic " + String.join(" ", topics) + " --partitions " + PARTITIONS + " --replication-factor "
-                        + replicas + choice.settings.topicOptions() + " --if-not-exists");
-        journal.ask("topics.question");
-
-        Map<String, String> configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
-        var layout = new TopicLayout(Optional.of(PARTITIONS), Optional.of((short) replicas), List.of(), configs);
-        var settings = new Creator.Settings(topics, layout, true, common.options.timeout);
-        Creator.Listener progress = topic ->
-                journal.say("topics.topic", topic.name(), topic.partitions().size(), topic.elapsedMs());
-        Clients clients = common.clients();
-        try (var client = ConnectedAdmin.open(clients)) {
-            Admin admin = client.admin();
-            new Creator(client, clients, settings, progress).create();
-            SetupReporter.reportTopics(journal, admin, topics);
-        }
-
-        var all = rig.watch().awaitInSync().total();
-        journal.say("topics.all", all.online(), all.partitions(), all.inSync(), all.replicas());
-        String meaning = replicas == 1 ? "topics.means-one" : "topics.means";
-        journal.end(journal.text(meaning, PROBED, replicas, journal.minInSync(cluster.roles())));
     }
 
     @Override
@@ -450,7 +407,7 @@ public final class LabRun extends RecordedRun {
 
     @Override
     public String probedTopic() {
-        return PROBED;
+        return LabTopics.PROBED;
     }
 
     @Override

@@ -97,16 +97,13 @@ final class SloTable {
     }
 
     private String describe(Range range) {
-        String least = journal.text("outages.seconds", range.least() / MICROS_PER_SECOND);
-        if (!range.isBounded()) {
-            return range.least() == 0 ? "?" : journal.text("outages.at-least", least);
+        if (!range.isClose()) {
+            return range.isUnknown() ? "?" : range.describeBounds(journal.words, "outages.seconds");
         }
-
-        String most = journal.text("outages.seconds", range.most() / MICROS_PER_SECOND);
-        if (range.isClose()) {
-            return range.least() == 0 ? journal.text("slo.at-most", most) : least;
+        if (range.least() == 0 && range.most() > 0) {
+            return journal.text("slo.at-most", journal.text("outages.seconds", range.most() / MICROS_PER_SECOND));
         }
-        return journal.text("outages.range", least, most);
+        return journal.text("outages.seconds", range.least() / MICROS_PER_SECOND);
     }
 
     String text(int width) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import scripts.lib.clients.group.CatchUpWatch;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.clients.group.GroupSettings;
@@ -88,7 +89,7 @@ public final class BuiltInGroup implements MemberFault.Group {
         // A group that has stopped can't be queried.
         Await.requireAlive(consumeTask);
 
-        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic)) {
+        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic, false)) {
             await("caught-up", watch::hasCaughtUp);
         }
         return true;

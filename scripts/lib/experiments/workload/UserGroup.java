@@ -23,6 +23,7 @@ import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.clients.group.CatchUpWatch;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -120,7 +121,7 @@ public final class UserGroup {
 
     /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
-        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic)) {
+        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic, false)) {
             return program.awaitWhileRunning(cluster.patience(), watch::hasCaughtUp);
         }
     }

@@ -41,8 +41,7 @@ class FileSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"acks=0, acks=0", "enable.auto.commit=true, enable.auto.commit", "transactional.id=a, transactional.id"
-    })
+    @CsvSource({"acks=0, acks=0", "transactional.id=a, transactional.id"})
     void theLabRefusesBeforeItStarts(String line, String name) throws Exception {
         Path out = directory.resolve("run");
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {

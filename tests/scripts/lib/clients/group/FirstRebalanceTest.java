@@ -51,7 +51,9 @@ class FirstRebalanceTest {
             String load = "--topic " + TOPIC + " --num-records 200 --record-size 10 --throughput -1 --keys 100 -b "
                     + Cli.Common.LAB_NODES;
             TestCluster.run(PerfTest::run, load.split(" ")).exits(Cli.OK);
-            TestCluster.await("the group to catch up", group.caughtUp());
+            try (CatchUpWatch watch = new CatchUpWatch(session.clients(), options.group, TOPIC, false)) {
+                TestCluster.await("the group to catch up", watch::hasCaughtUp);
+            }
 
             List<Object> revoked = events.stream()
                     .filter(event -> "revoked".equals(event.get("change")))

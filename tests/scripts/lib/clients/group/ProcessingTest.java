@@ -44,6 +44,7 @@ class ProcessingTest {
     private final File ledger = TestCluster.HOME.resolve(name + ".jsonl").toFile();
     private String output;
     private int maxPollIntervalMs = 300_000;
+    private boolean commitsAutomatically;
 
     @BeforeAll
     static void topic() throws Exception {
@@ -114,7 +115,7 @@ class ProcessingTest {
                 "isolation.level",
                 "read_committed",
                 "enable.auto.commit",
-                false,
+                commitsAutomatically,
                 "auto.offset.reset",
                 "earliest",
                 "heartbeat.interval.ms",
@@ -373,6 +374,25 @@ class ProcessingTest {
     }
 
     // ---- Healthy ----
+
+    /** After a pause, a member can get the response to an automatic commit that later commits have overtaken. */
+    @Test
+    void aLateResponseToAnAutomaticCommitMovesNothingBackwards() throws Exception {
+        begin(ProcessingMode.AT_LEAST_ONCE);
+        commitsAutomatically = true;
+        GroupMember member = member("m-1", MemberModes::atLeastOnce);
+        Thread running = start(member);
+        awaitCaughtUp();
+        TestCluster.await("a commit", () -> Files.readString(ledger.toPath()).contains("\"committed\""));
+
+        var witness = new GroupMember.CommitWitness();
+        witness.configure(member.consumerProperties());
+        witness.onCommit(Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(1)));
+        member.leave();
+        running.join();
+
+        assertEquals(RECORDS, check(0, Map.of(), Set.of()).get("processed"));
+    }
 
     @Tag("nightly")
     @ParameterizedTest(name = "{0}, {1}")

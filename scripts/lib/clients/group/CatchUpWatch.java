@@ -1,48 +1,52 @@
-package scripts.lib.experiments.workload;
+package scripts.lib.clients.group;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
-import scripts.lib.clients.group.GroupOffsets;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
-import scripts.lib.core.connection.Contact;
 
 /**
  * Finds out when a group has committed all records that its topic had at the first look. A node may be silent
  * meanwhile, and an admin client would keep waiting for it. Each failure therefore leads to a new client.
  */
-final class CatchUpWatch implements AutoCloseable {
+public final class CatchUpWatch implements AutoCloseable {
     /** Each further client gets this much more time, so that a slow cluster can respond in the end. */
     private static final Duration TIMEOUT_STEP = Duration.ofSeconds(2);
 
     private final Clients clients;
     private final String group;
     private final String topic;
+    private final boolean isShareGroup;
     private Duration timeout = TIMEOUT_STEP;
     private ConnectedAdmin client;
     private Map<TopicPartition, Long> ends;
 
-    CatchUpWatch(Clients clients, String group, String topic) {
+    public CatchUpWatch(Clients clients, String group, String topic, boolean isShareGroup) {
         this.clients = clients;
         this.group = group;
         this.topic = topic;
+        this.isShareGroup = isShareGroup;
     }
 
-    boolean hasCaughtUp() throws Exception {
+    public boolean hasCaughtUp() throws Exception {
         try {
             client = client == null ? ConnectedAdmin.open(clients.withTimeout(timeout)) : client;
-            GroupOffsets offsets = new GroupOffsets(client.admin(), group, topic, false);
+            GroupOffsets offsets = new GroupOffsets(client.admin(), group, topic, isShareGroup);
             ends = ends == null ? offsets.endsToCommit() : ends;
             return offsets.hasCommitted(ends);
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof RetriableException)) {
                 throw e;
             }
-        } catch (Contact.Unreachable _) {
+        } catch (Cli.Exit e) {
             // The caller limits the whole wait.
+            if (e.code != Cli.UNREACHABLE) {
+                throw e;
+            }
         }
 
         close();

@@ -81,7 +81,7 @@ class FailoverDrillTest {
                 """.formatted(address, MarkedPassword.IN_JAAS.replace("\\", "\\\\"));
             String group = """
                 enable.auto.commit=true
-                auto.commit.interval.ms=500
+                auto.commit.interval.ms=600000
                 group.instance.id=${HOSTNAME}
                 partition.assignment.strategy=org.apache.kafka.clients.consumer.CooperativeStickyAssignor, \\
                     org.apache.kafka.clients.consumer.RangeAssignor
@@ -103,7 +103,7 @@ class FailoverDrillTest {
             assertEquals("1000", ((Map<?, ?>) setup.get("producerSettings")).get("request.timeout.ms"));
             assertEquals("1000", ((Map<?, ?>) setup.get("consumerSettings")).get("request.timeout.ms"));
             assertEquals("2000", ((Map<?, ?>) setup.get("brokerSettings")).get("broker.session.timeout.ms"));
-            assertEquals("500", ((Map<?, ?>) setup.get("consumerSettings")).get("auto.commit.interval.ms"));
+            assertEquals("600000", ((Map<?, ?>) setup.get("consumerSettings")).get("auto.commit.interval.ms"));
             assertEquals(List.of(), eventsOf(lab, "commit"), "The members must not wait for commits of their own.");
             assertFalse(Files.exists(lab.out().resolve("load-ledger.jsonl")));
         }

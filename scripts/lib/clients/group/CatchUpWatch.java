@@ -3,6 +3,7 @@ package scripts.lib.clients.group;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import scripts.lib.core.cli.Cli;
@@ -14,14 +15,16 @@ import scripts.lib.core.connection.ConnectedAdmin;
  * meanwhile, and an admin client would keep waiting for it. Each failure therefore leads to a new client.
  */
 public final class CatchUpWatch implements AutoCloseable {
-    /** Each further client gets this much more time, so that a slow cluster can respond in the end. */
+    /** Up to the user's timeout, each further client gets this much more time, so that a slow cluster can respond. */
     private static final Duration TIMEOUT_STEP = Duration.ofSeconds(2);
+
+    Duration timeout = TIMEOUT_STEP;
 
     private final Clients clients;
     private final String group;
     private final String topic;
     private final boolean isShareGroup;
-    private Duration timeout = TIMEOUT_STEP;
+    private Supplier<Map<TopicPartition, Long>> positions = Map::of;
     private ConnectedAdmin client;
     private Map<TopicPartition, Long> ends;
 
@@ -32,12 +35,20 @@ public final class CatchUpWatch implements AutoCloseable {
         this.isShareGroup = isShareGroup;
     }
 
+    /** Counts the records before these positions as committed. */
+    void accept(Supplier<Map<TopicPartition, Long>> positions) {
+        this.positions = positions;
+    }
+
     public boolean hasCaughtUp() throws Exception {
         try {
             client = client == null ? ConnectedAdmin.open(clients.withTimeout(timeout)) : client;
             GroupOffsets offsets = new GroupOffsets(client.admin(), group, topic, isShareGroup);
             ends = ends == null ? offsets.endsToCommit() : ends;
-            return offsets.hasCommitted(ends);
+
+            Map<TopicPartition, Long> reached = offsets.committed();
+            positions.get().forEach((partition, position) -> reached.merge(partition, position, Math::max));
+            return ends.entrySet().stream().allMatch(end -> reached.getOrDefault(end.getKey(), 0L) >= end.getValue());
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof RetriableException)) {
                 throw e;
@@ -50,7 +61,9 @@ public final class CatchUpWatch implements AutoCloseable {
         }
 
         close();
-        timeout = timeout.plus(TIMEOUT_STEP);
+        if (timeout.compareTo(clients.timeout()) < 0) {
+            timeout = timeout.plus(TIMEOUT_STEP);
+        }
         return false;
     }
 

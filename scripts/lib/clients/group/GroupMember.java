@@ -102,8 +102,12 @@ class GroupMember implements Runnable {
     }
 
     boolean commitsAutomatically() {
-        return Boolean.parseBoolean(String.valueOf(settings.clients.consumer.get("enable.auto.commit"))
-                .strip());
+        return enablesAutoCommit(settings.clients.consumer);
+    }
+
+    static boolean enablesAutoCommit(Map<String, Object> consumer) {
+        return Boolean.parseBoolean(
+                String.valueOf(consumer.get("enable.auto.commit")).strip());
     }
 
     /** Has it leave the group, from another thread: first it commits what it has processed. */

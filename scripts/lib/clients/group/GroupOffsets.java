@@ -101,11 +101,6 @@ public final class GroupOffsets {
         return ends;
     }
 
-    boolean hasCommitted(Map<TopicPartition, Long> ends) throws Exception {
-        Map<TopicPartition, Long> committed = committed();
-        return ends.entrySet().stream().allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
-    }
-
     /** Returns true if the coordinator knows this many members, and waits for some of them to rejoin. */
     boolean isAwaitingRejoin(int members) throws InterruptedException {
         try {

@@ -55,7 +55,7 @@ final class MemberModes {
         }
     }
 
-    /** The client commits during a later poll, so processing before that poll gives at-least-once semantics. */
+    /** This is the usual loop with auto-commit. It leaves the commits to the client's later polls. */
     record ProcessBeforeNextPoll(GroupMember member) implements GroupMember.Processing {
         @Override
         public void accept(ConsumerRecords<byte[], byte[]> records) throws Exception {

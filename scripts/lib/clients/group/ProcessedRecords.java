@@ -11,6 +11,7 @@ final class ProcessedRecords {
     private record LeaderEpoch(TopicPartition partition, long epoch) {}
 
     private final Map<LeaderEpoch, OffsetRanges> offsetsByEpoch = new HashMap<>();
+    private final Map<TopicPartition, Long> positions = new HashMap<>();
     private long count;
     private long firstProcessedMicros;
     private long lastReportedMicros;
@@ -20,12 +21,18 @@ final class ProcessedRecords {
         offsetsByEpoch
                 .computeIfAbsent(new LeaderEpoch(records.partition(), offsets.epoch()), key -> new OffsetRanges())
                 .add(new OffsetRanges.Range(offsets.first(), offsets.last()));
+        positions.put(records.partition(), offsets.last() + 1);
         count += offsets.last() - offsets.first() + 1;
 
         if (firstProcessedMicros == 0) {
             firstProcessedMicros = records.timeMicros();
         }
         lastReportedMicros = records.reportedMicros();
+    }
+
+    /** Returns the offset after each partition's latest processed record. */
+    synchronized Map<TopicPartition, Long> positions() {
+        return Map.copyOf(positions);
     }
 
     /** Returns the number of processed records, including duplicates. */

@@ -136,6 +136,16 @@ public final class ProcessingGroup {
         return partitions;
     }
 
+    /** An automatic commit may be minutes away, and a member makes one when it leaves, so processing is enough. */
+    public CatchUpWatch watchProgress() throws IOException {
+        boolean isShareGroup = options.protocol == GroupProtocol.SHARE;
+        CatchUpWatch watch = new CatchUpWatch(connection.clients(), options.group, options.topic, isShareGroup);
+        if (options.mode == ProcessingMode.AT_LEAST_ONCE && GroupMember.enablesAutoCommit(consumerProperties())) {
+            watch.accept(processed::positions);
+        }
+        return watch;
+    }
+
     // ---- Before the first record ----
 
     private void requireValidOptions() {
@@ -325,8 +335,7 @@ public final class ProcessingGroup {
     private void awaitEnd() throws Exception {
         long deadline = System.nanoTime() + options.duration.toNanos();
         long step = options.untilCaughtUp ? Math.min(200, options.duration.toMillis()) : options.duration.toMillis();
-        boolean isShareGroup = options.protocol == GroupProtocol.SHARE;
-        try (var watch = new CatchUpWatch(connection.clients(), options.group, options.topic, isShareGroup)) {
+        try (CatchUpWatch watch = watchProgress()) {
             while (!stopping.await(step, TimeUnit.MILLISECONDS)) {
                 if (System.nanoTime() - deadline >= 0 || (options.untilCaughtUp && watch.hasCaughtUp())) {
                     return;

@@ -38,7 +38,6 @@ public final class BuiltInGroup implements MemberFault.Group {
 
     private final ExperimentCluster cluster;
     private final String groupId;
-    private final String topic;
     private final Consumer<Map<String, Object>> listener;
     private final ProcessingGroup group;
     private MemberProcess pausedMember;
@@ -52,7 +51,6 @@ public final class BuiltInGroup implements MemberFault.Group {
         this.cluster = cluster;
         this.listener = listener;
         groupId = options.group;
-        topic = options.topic;
 
         Session step = cluster.connection("resilient-consumer", cluster.err(), listener);
         group = new ProcessingGroup(options, step, step);
@@ -89,7 +87,7 @@ public final class BuiltInGroup implements MemberFault.Group {
         // A group that has stopped can't be queried.
         Await.requireAlive(consumeTask);
 
-        try (CatchUpWatch watch = new CatchUpWatch(cluster.session.clients(), groupId, topic, false)) {
+        try (CatchUpWatch watch = group.watchProgress()) {
             await("caught-up", watch::hasCaughtUp);
         }
         return true;

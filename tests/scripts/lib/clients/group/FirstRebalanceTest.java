@@ -51,7 +51,7 @@ class FirstRebalanceTest {
             String load = "--topic " + TOPIC + " --num-records 200 --record-size 10 --throughput -1 --keys 100 -b "
                     + Cli.Common.LAB_NODES;
             TestCluster.run(PerfTest::run, load.split(" ")).exits(Cli.OK);
-            try (CatchUpWatch watch = new CatchUpWatch(session.clients(), options.group, TOPIC, false)) {
+            try (CatchUpWatch watch = group.watchProgress()) {
                 TestCluster.await("the group to catch up", watch::hasCaughtUp);
             }
 

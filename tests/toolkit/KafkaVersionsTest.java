@@ -58,7 +58,8 @@ class KafkaVersionsTest {
                     .exits(isRefused ? 12 : 0)
                     .err();
             String ending = isRefused
-                    ? "This client can't reach the next leader of t-2.\nThis fault requires --force. "
+                    ? "More partitions may reject writes, because the state of broker 3 is unknown."
+                            + " This client can't reach the next leader of t-2.\nThis fault requires --force. "
                     : "This assumes that the other in-sync replicas work, which './jbang health -b " + brokers.address()
                             + " --restart 2' checks.\n";
             String partitions = " Of 3 partitions, 0 fall under min ISR and 0 go offline. ";

@@ -25,8 +25,11 @@ final class Catalog {
     /** A script that is run by its file name, and not through the catalog, gets at least these options. */
     static final String CLEAN_STDOUT_DIRECTIVE = DIRECTIVE + String.join(" ", Jvm.CLEAN_STDOUT_OPTIONS);
 
-    /** JBang expands ${user.home} only in a directive, so an alias merely names its cache in this property. */
-    private static final String CACHE_NAME = "kraft-lab.name";
+    /**
+     * JBang expands ${user.home} only in a directive, so an alias merely names its cache in this property. The name has
+     * no dot, because JBang doesn't quote the option, and PowerShell would split it there.
+     */
+    private static final String CACHE_NAME = "kraft-lab-name";
 
     private static final int MAX_COLUMNS = 120;
 

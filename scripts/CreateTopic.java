@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/createtopic, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 123fdacd
+// The formatter notices an edit by this checksum: ef605e4a
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -14,10 +14,10 @@
 // These are the options of the catalog's alias. generators/Catalog.java gives their reasons.
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:create-topic}"
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:create-topic}"
 //RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:create-topic}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:create-topic}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:create-topic}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:create-topic}.list"
 //DESCRIPTION Creates a topic and waits until every partition has a leader and a full ISR
 
 package scripts;
@@ -2377,7 +2377,7 @@ public class CreateTopic implements Callable<Integer> {
         /** Every alias sets the property, so a script without it was started by the name of its file. */
         private static boolean isCopy(String name) {
             String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
-            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
+            return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

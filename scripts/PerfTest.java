@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ad28d93b
+// The formatter notices an edit by this checksum: ad5da877
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -24,10 +24,10 @@
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
 //RUNTIME_OPTIONS -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:perf}"
 //RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:perf}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:perf}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:perf}.list"
 //DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
 
 package scripts;
@@ -4867,7 +4867,7 @@ public class PerfTest implements Callable<Integer> {
         /** Every alias sets the property, so a script without it was started by the name of its file. */
         private static boolean isCopy(String name) {
             String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
-            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
+            return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: ac4222a7
+// The formatter notices an edit by this checksum: add6d44e
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -23,10 +23,10 @@
 //RUNTIME_OPTIONS -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002
 //RUNTIME_OPTIONS -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:resilient-producer}"
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:resilient-producer}"
 //RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:resilient-producer}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:resilient-producer}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:resilient-producer}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:resilient-producer}.list"
 //DESCRIPTION Sends numbered records through failures and logs the outcome of each one
 
 package scripts;
@@ -3867,7 +3867,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** Every alias sets the property, so a script without it was started by the name of its file. */
         private static boolean isCopy(String name) {
             String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
-            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
+            return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

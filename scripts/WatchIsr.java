@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: b6399466
+// The formatter notices an edit by this checksum: 243161b3
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -16,10 +16,10 @@
 //RUNTIME_OPTIONS -XX:-UseShenandoahGC -XX:+UseSerialGC -XX:NewSize=16m -XX:MaxNewSize=16m -Xlog:disable
 //RUNTIME_OPTIONS -XX:+DisplayVMOutputToStderr
 // Later runs start from an AOT cache, which the class StartCache creates.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}"
 //RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab.name:watch-isr}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}.list"
 //DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition
 
 package scripts;
@@ -5420,7 +5420,7 @@ public class WatchIsr implements Callable<Integer> {
         /** Every alias sets the property, so a script without it was started by the name of its file. */
         private static boolean isCopy(String name) {
             String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
-            return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
+            return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
         }
 
         private static boolean isInClone() {

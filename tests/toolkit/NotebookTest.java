@@ -121,7 +121,7 @@ public class NotebookTest {
         assertEquals(0, process.exitValue(), tail(output));
         for (String e : expected) assertTrue(said.contains(e), e + " expected in: " + said);
         Path made = folder.resolve("runs/by-hand");
-        assertEquals(4, Pattern.compile("(?m)^PASS: ").matcher(said).results().count(), said);
+        assertEquals(5, Pattern.compile("(?m)^PASS: ").matcher(said).results().count(), said);
         assertTrue(
                 Files.readString(made.resolve("sent.txt")).lines().anyMatch(line -> line.startsWith("Sent: ")),
                 "the producer printed what it sent");

@@ -133,7 +133,7 @@ class SharedBuildTest extends LauncherFixture {
             Map<?, ?> fields = (Map<?, ?>) aliases.get(alias.name());
 
             // The launcher names the AOT cache itself.
-            assertEquals(Map.of("kraft-lab.name", alias.name()), fields.remove("properties"));
+            assertEquals(Map.of("kraft-lab-name", alias.name()), fields.remove("properties"));
             assertTrue(
                     Set.of("script-ref", "description", "group", "jvm", "arguments", "runtime-options")
                             .containsAll(fields.keySet()),

@@ -124,7 +124,7 @@ public final class Invocation {
     /** Every alias sets the property, so a script without it was started by the name of its file. */
     private static boolean isCopy(String name) {
         String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
-        return System.getProperty("kraft-lab.name") == null && isTyped("scripts." + file);
+        return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
     }
 
     private static boolean isInClone() {

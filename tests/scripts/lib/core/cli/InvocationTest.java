@@ -87,7 +87,7 @@ class InvocationTest {
         assertTrue(copy.startsWith("Examples:\n  jbang CreateTopic.java test_topic"), copy);
 
         Map<String, String> alias =
-                Map.of("JBANG_RUNTIME_SHELL", "bash", "JDK_JAVA_OPTIONS", "-Dkraft-lab.name=create-topic");
+                Map.of("JBANG_RUNTIME_SHELL", "bash", "JDK_JAVA_OPTIONS", "-Dkraft-lab-name=create-topic");
         String help = createTopic(alias, "--help").replaceFirst("NOTE: .*\n", "");
         assertTrue(help.startsWith("Examples:\n  jbang create-topic@kraft-lab test_topic"), help);
         assertFalse(help.contains("./jbang"), help);

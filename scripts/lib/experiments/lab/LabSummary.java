@@ -20,8 +20,10 @@ import scripts.lib.steps.resilientproducer.SendSummary;
 final class LabSummary {
     private static final String INDENT = "  ";
 
-    /** A partition's stall is reported separately if it exceeds the topic's stall by more than this margin. */
-    private static final Duration PARTITION_STALL_MARGIN = Duration.ofSeconds(1);
+    /**
+     * A partition's stall is reported separately if it exceeds the topic's stall by more than the printed precision.
+     */
+    private static final Duration PARTITION_STALL_MARGIN = Duration.ofMillis(10);
 
     private final OutageChart chart;
 

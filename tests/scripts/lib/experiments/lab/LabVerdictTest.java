@@ -444,6 +444,13 @@ class LabVerdictTest {
         assertEquals(
                 "Producer: max stall 4.14 s (70.19 s on one partition)",
                 LabSummary.describeLongestStall(EN, verdict.sent));
+
+        // Without the second figure, this line would seem to contradict the tables above it.
+        var slightlyLonger = new Stall(3, GAP_START, Duration.ofMillis(4600), true);
+        verdict.sent = new SendSummary(10, 10, 0, 0, 0, 0, Map.of(-1, topicGap, 3, slightlyLonger));
+        assertEquals(
+                "Producer: max stall 4.14 s (4.60 s on one partition)",
+                LabSummary.describeLongestStall(EN, verdict.sent));
     }
 
     @Test

@@ -49,7 +49,7 @@ import support.Repository;
 /** Checks that the event records agree with their copies in the standalone scripts and with released event streams. */
 class EventRecordsTest {
     private static final Path EVENTS_PACKAGE = Repository.ROOT.resolve("scripts/lib/core/events");
-    private static final Set<String> ENVELOPE = Set.of("ts", "source", "type");
+    private static final Set<String> ENVELOPE = Set.of("ts", "source", "type", "process", "line");
 
     /** Only a standalone script has a record for these events. */
     private static final Set<String> SCRIPT_ONLY_TYPES = Set.of("topic", "forecast", "offline");

@@ -77,7 +77,7 @@ public record Range(long least, long most, Lack lack) {
         return isBounded() && most - least <= Math.max(CLOSE_MICROS, CLOSE_SHARE * most);
     }
 
-    /** Describes a range that isn't close, and has a bound. The message with the given key formats the seconds. */
+    /** Returns "A to B", or "at least A" if there is no upper bound. The key's message formats the seconds. */
     public String describeBounds(Messages words, String key) {
         String lowest = words.text(key, least / MICROS_PER_SECOND);
         return isBounded()

@@ -11,11 +11,11 @@ import scripts.lib.core.connection.Clients;
 import scripts.lib.core.connection.ConnectedAdmin;
 
 /**
- * Finds out when a group has committed all records that its topic had at the first look. A node may be silent
- * meanwhile, and an admin client would keep waiting for it. Each failure therefore leads to a new client.
+ * Finds out when a group has committed all records that its topic had at the first check. An admin client would keep
+ * waiting for a silent node, so each failure leads to a new client.
  */
 public final class CatchUpWatch implements AutoCloseable {
-    /** Up to the user's timeout, each further client gets this much more time, so that a slow cluster can respond. */
+    /** Each failure extends the next client's timeout by this step, until it reaches the user's timeout. */
     private static final Duration TIMEOUT_STEP = Duration.ofSeconds(2);
 
     Duration timeout = TIMEOUT_STEP;
@@ -35,8 +35,8 @@ public final class CatchUpWatch implements AutoCloseable {
         this.isShareGroup = isShareGroup;
     }
 
-    /** Counts the records before these positions as committed. */
-    void accept(Supplier<Map<TopicPartition, Long>> positions) {
+    /** Each position is the offset after the last record that counts. */
+    void countAsCommitted(Supplier<Map<TopicPartition, Long>> positions) {
         this.positions = positions;
     }
 

@@ -141,7 +141,7 @@ public final class ProcessingGroup {
         boolean isShareGroup = options.protocol == GroupProtocol.SHARE;
         CatchUpWatch watch = new CatchUpWatch(connection.clients(), options.group, options.topic, isShareGroup);
         if (options.mode == ProcessingMode.AT_LEAST_ONCE && GroupMember.enablesAutoCommit(consumerProperties())) {
-            watch.accept(processed::positions);
+            watch.countAsCommitted(processed::positions);
         }
         return watch;
     }

@@ -15,6 +15,25 @@ import org.opentest4j.TestAbortedException;
 /** Drives a headless Chromium through ChromeDriver's HTTP interface, as far as the page tests need it. */
 public class Browser implements Closeable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** Returns an element's center, and cancels the next click unless it hits that element. */
+    private static final String AIM_CLICK = """
+        const element = document.querySelector(arguments[0]);
+        window.hasClickHit = false;
+        window.clickGuard = new AbortController();
+        addEventListener('click', event => {
+          hasClickHit = element.contains(event.target);
+          if (!hasClickHit) {
+            event.preventDefault();
+            event.stopImmediatePropagation();
+          }
+        }, { capture: true, once: true, signal: clickGuard.signal });
+
+        element.scrollIntoView({ block: 'center' });
+        const { x, y, width, height } = element.getBoundingClientRect();
+        return [x + width / 2, y + height / 2];
+        """;
+
     private final Process driver;
     private final Path profile;
     private final String base;
@@ -179,12 +198,13 @@ public class Browser implements Closeable {
         mouse("mouseReleased", x1, y, 0);
     }
 
-    public void click(String selector) throws IOException {
-        List<?> at = (List<?>) js(
-                "const e = document.querySelector(arguments[0]); e.scrollIntoView({block: 'center'}); const r ="
-                        + " e.getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2]",
-                selector);
-        click(((Number) at.get(0)).doubleValue(), ((Number) at.get(1)).doubleValue());
+    /** Clicks the first matching element. A live page can move under the pointer, so a miss is repeated. */
+    public void click(String selector) throws Exception {
+        TestCluster.await("a click on " + selector, () -> {
+            List<?> center = (List<?>) js(AIM_CLICK, selector);
+            click(((Number) center.get(0)).doubleValue(), ((Number) center.get(1)).doubleValue());
+            return js("clickGuard.abort(); return hasClickHit").equals(true);
+        });
     }
 
     public void key(String key) throws IOException {

@@ -30,6 +30,7 @@ import scripts.lib.steps.watchisr.Until;
 import support.Browser;
 import support.PlantedBrokers;
 import support.PlantedIncident;
+import support.PlantedRun;
 import support.TestCluster;
 
 /** Tests the dashboard's figures and topics without a cluster. */
@@ -42,8 +43,12 @@ class ClusterOverviewTest {
 
     /** Nodes 1 and 2 are brokers, and node 9 is a dedicated controller. */
     private static Snapshot snapshot(Snapshot.Port second, Map<String, List<TopicPartitionInfo>> topics) {
+        return snapshot(Cli.timestamp(), second, topics);
+    }
+
+    private static Snapshot snapshot(String time, Snapshot.Port second, Map<String, List<TopicPartitionInfo>> topics) {
         Map<Integer, Snapshot.Port> ports = Map.of(1, Snapshot.Port.ANSWERS, 2, second, 9, Snapshot.Port.ANSWERS);
-        return new Snapshot(Cli.timestamp(), Snapshot.Quorum.ledBy(9, 1), List.of(1, 2), ports, Set.of(9), topics);
+        return new Snapshot(time, Snapshot.Quorum.ledBy(9, 1), List.of(1, 2), ports, Set.of(9), topics);
     }
 
     @Test
@@ -127,7 +132,10 @@ class ClusterOverviewTest {
         topics.put("z-offline", List.of(new TopicPartitionInfo(0, null, BOTH, List.of())));
         ReportRun run = new ReportRun("live");
         LiveCluster cluster = new LiveCluster(run);
-        cluster.publish(snapshot(Snapshot.Port.ANSWERS, topics));
+
+        // These snapshots can't expire, so only the server's end can mark the figures as old.
+        String future = PlantedRun.UTC.format(Instant.now().plusSeconds(3_600));
+        cluster.publish(snapshot(future, Snapshot.Port.ANSWERS, topics));
 
         try (Browser browser = new Browser()) {
             try (LivePage page = new LivePage(List.of(run), 0)) {
@@ -141,7 +149,7 @@ class ClusterOverviewTest {
                 }
                 browser.click(".topic button");
                 topics.put("t987", topics.get("z-offline"));
-                cluster.publish(snapshot(Snapshot.Port.ANSWERS, topics));
+                cluster.publish(snapshot(future, Snapshot.Port.ANSWERS, topics));
 
                 TestCluster.await(
                         "the update", () -> browser.text(".partitions").contains("none"));

@@ -227,7 +227,7 @@ class PageInteractionTest {
     }
 
     private interface Gesture {
-        void perform() throws IOException;
+        void perform() throws Exception;
     }
 
     @Test

@@ -87,7 +87,8 @@ public final class GroupOptions {
     @Option(
             names = "--until-caught-up",
             description = "Leave the group and exit once the group has committed all records that were in the topic"
-                    + " when the command started.")
+                    + " when the command started. With auto-commit, leave once they are processed, which commits"
+                    + " them.")
     boolean untilCaughtUp;
 
     @Option(

@@ -51,7 +51,7 @@ record KafkaCluster(Path home) {
     }
 
     void restart(int node) throws IOException, InterruptedException {
-        run("start-node", String.valueOf(node), "--runtime", "embedded");
+        run("start-node", String.valueOf(node), "--runtime", "embedded", "--timeout", "2m");
         run("watch-isr", "--until", "in-sync", "--timeout", "2m");
     }
 }

@@ -35,7 +35,7 @@ class Cluster:
         return next(int(event["node"]) for event in events if event["type"] == "fault")
 
     def restart(self, node: int) -> None:
-        self.run("start-node", str(node), "--runtime", "embedded")
+        self.run("start-node", str(node), "--runtime", "embedded", "--timeout", "2m")
         self.run("watch-isr", "--until", "in-sync", "--timeout", "2m")
 
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -52,13 +51,17 @@ class TestSuiteExamplesTest {
 
     @Test
     void bothSuitesPassAtTheSameTime() throws Exception {
-        FutureTask<String> junit = new FutureTask<>(() -> Examples.run(
-                "./jbang", "-Djava.io.tmpdir=" + directory, "examples/test-suites/BrokerFailureTest.java"));
-        new Thread(junit).start();
-        String python = pytest(PYTEST_FILE);
+        TestCluster.concurrently(
+                () -> {
+                    String junit = Examples.run(
+                            "./jbang", "-Djava.io.tmpdir=" + directory, "examples/test-suites/BrokerFailureTest.java");
+                    assertTrue(junit.contains(" 1 tests successful"), junit);
+                },
+                () -> {
+                    String python = pytest(PYTEST_FILE);
+                    assertTrue(python.contains("1 passed"), python);
+                });
 
-        assertTrue(junit.get().contains(" 1 tests successful"), junit.get());
-        assertTrue(python.contains("1 passed"), python);
         assertEquals(List.of(), TestCluster.processesOf(directory.toRealPath()));
     }
 

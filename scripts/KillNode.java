@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: fe934bdd
+// The formatter notices an edit by this checksum: d5d52dae
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -2499,9 +2499,12 @@ public class KillNode implements Callable<Integer> {
                 ConnectedAdmin.turnTo(client.admin(), source, clients.timeoutMs());
                 Peers peers = brokers.peers();
                 mismatches = brokers.findMismatches(peers);
-                List<Integer> failingBrokers =
-                        reachable.stream().filter(failing::contains).toList();
-                topics = TopicEvidence.query(client.admin(), peers, failingBrokers, clients.timeoutMs());
+
+                // If a target can't list its topics, the other brokers' disks reveal those that have further replicas.
+                List<Integer> disks = Collections.disjoint(outOfReach(state), failing)
+                        ? reachable.stream().filter(failing::contains).toList()
+                        : ClusterNodes.ids(serving);
+                topics = TopicEvidence.query(client.admin(), peers, disks, clients.timeoutMs());
                 List<Integer> unlisted = idsOf(node ->
                         failing.contains(node.id()) && !node.isBroker() && node.state() == Target.State.UNKNOWN);
                 obstacle = topics.findObstacle(
@@ -2552,9 +2555,24 @@ public class KillNode implements Callable<Integer> {
             Set<Integer> doubtful = new TreeSet<>(topics.unlisted());
             doubtful.addAll(brokers.brokersWhose(
                     Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
-            doubtful.addAll(idsOf(node -> node.isBroker() && node.isGoneIn(state) && isFetching(node, state)));
+            doubtful.addAll(outOfReach(state));
             doubtful.addAll(brokers.behindOnMetadata());
+
+            // A running broker may have been unfenced since it was listed.
+            List<Integer> running =
+                    idsOf(node -> !node.isGoneIn(state) && state.running().contains(node.id()));
+            state.brokers().stream()
+                    .filter(broker -> broker.isFenced() && running.contains(broker.id()))
+                    .forEach(broker -> doubtful.add(broker.id()));
             return doubtful;
+        }
+
+        /** Returns the brokers whose ports have failed, although the cluster still counts them as running. */
+        private List<Integer> outOfReach(ClusterState state) {
+            return idsOf(node -> node.isBroker()
+                    && node.state() == Target.State.UNKNOWN
+                    && node.isGoneIn(state)
+                    && (isFetching(node, state) || state.running().contains(node.id())));
         }
 
         private static boolean isFetching(Target node, ClusterState state) {
@@ -2723,16 +2741,17 @@ public class KillNode implements Callable<Integer> {
     /**
      * The topics that the principal can describe.
      *
-     * @param hiddenCount how many other topics the failing brokers store
+     * @param hiddenCount how many other topics the searched brokers store
      * @param unclean the topics that allow unclean elections
      * @param unlisted the in-sync brokers that have no address for this client
      */
     record TopicEvidence(
             List<PartitionReplicas> partitions, int hiddenCount, Set<String> unclean, Set<Integer> unlisted) {
-        static TopicEvidence query(Admin admin, Peers peers, List<Integer> failingBrokers, int timeoutMs)
+        /** @param disks the brokers whose log directories are searched for hidden topics */
+        static TopicEvidence query(Admin admin, Peers peers, List<Integer> disks, int timeoutMs)
                 throws ExecutionException, InterruptedException {
             // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
-            Set<String> hidden = ClusterNodes.topicsOnDisk(admin, failingBrokers);
+            Set<String> hidden = ClusterNodes.topicsOnDisk(admin, disks);
             Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get();
@@ -2862,9 +2881,8 @@ public class KillNode implements Callable<Integer> {
 
         /** Only a partition that may go offline makes a fault harmful. */
         private static Effect risk(PartitionState worst, String key, String sentence, Object... arguments) {
-            return worst == PartitionState.NO_LEADER
-                    ? Effect.harm(key, sentence, arguments)
-                    : Effect.note(key, sentence, arguments);
+            Effect.Risk risk = worst == PartitionState.NO_LEADER ? Effect.Risk.HARM : Effect.Risk.UNDER_MIN_ISR;
+            return new Effect(risk, sentence, key, List.of(arguments));
         }
 
         private static Effect countCaused(StopForecast forecast, int total, String more) {
@@ -9269,7 +9287,7 @@ public class KillNode implements Callable<Integer> {
         /** The brokers in an unknown state on which further partitions depend. */
         public final Set<Integer> doubtful = new TreeSet<>();
 
-        /** The worst that the stop would do to a further partition if those brokers don't work. */
+        /** The worst that the stop would do to a further partition, depending on whether those brokers work. */
         public PartitionState ifDoubtfulFail = PartitionState.HEALTHY;
 
         /** The worst that would happen to a further partition if every request on a slow link times out. */
@@ -9291,16 +9309,17 @@ public class KillNode implements Callable<Integer> {
 
             // In the worst case, the doubtful brokers are down, except for those that are about to be stopped.
             Set<Integer> down = new TreeSet<>(evidence.cluster().downBrokers());
-            down.addAll(evidence.doubtful());
             down.removeIf(id -> nodes.contains(id) && evidence.doubtful().contains(id));
+            ImpactModel withNodesUp = evidence.cluster().withDownBrokers(Set.copyOf(down));
+            evidence.doubtful().stream().filter(id -> !nodes.contains(id)).forEach(down::add);
             Change worstCase = new Change(evidence.cluster().withDownBrokers(down));
             ImpactModel withSlowLinksCut = after.withSlowLinksCut();
 
             for (PartitionReplicas partition : evidence.partitions()) {
                 Optional<Impact> impact = expected.impactOn(partition);
                 PartitionState state = impact.map(Impact::state).orElse(PartitionState.HEALTHY);
+                reliesOnReplicas |= worstCase.losesReplicaOf(partition) && state != PartitionState.NO_LEADER;
                 if (expected.losesReplicaOf(partition) && state != PartitionState.NO_LEADER) {
-                    reliesOnReplicas = true;
                     Optional<Impact> likely = checkRemainingReplicas(partition);
                     impact = impact.or(() -> likely);
                 }
@@ -9308,13 +9327,15 @@ public class KillNode implements Callable<Integer> {
 
                 if (!evidence.doubtful().isEmpty()) {
                     checkWorstCase(partition, state, worstCase);
+                    impact.filter(each -> each.kind() == Impact.Kind.ALREADY).ifPresent(this::checkAlreadyStopped);
                 }
                 if (!after.links().slow().isEmpty()
                         && partition.stateIn(withSlowLinksCut).isWorseThan(partition.stateIn(after))) {
                     ifSlowLinksFail = ifSlowLinksFail.orWorse(partition.stateIn(withSlowLinksCut));
                 }
                 if (evidence.uncleanTopics().contains(partition.topic())
-                        && partition.leavesOnlyStaleReplicas(evidence.cluster(), after)) {
+                        && Stream.of(evidence.cluster(), withNodesUp)
+                                .anyMatch(before -> partition.leavesOnlyStaleReplicas(before, after))) {
                     unclean.add(partition.partition());
                 }
             }
@@ -9390,6 +9411,21 @@ public class KillNode implements Callable<Integer> {
                         ifDoubtfulFail = ifDoubtfulFail.orWorse(
                                 goesOffline ? PartitionState.NO_LEADER : PartitionState.UNDER_MIN_ISR);
                     });
+        }
+
+        /** A partition that seems to reject writes already may still accept them if the doubtful brokers work. */
+        private void checkAlreadyStopped(Impact impact) {
+            Set<Integer> down = new TreeSet<>(evidence.cluster().downBrokers());
+            down.removeAll(evidence.doubtful());
+            Change bestCase = new Change(evidence.cluster().withDownBrokers(down));
+            if (bestCase.impactOn(impact.partition())
+                    .filter(each -> each.kind() == Impact.Kind.CAUSED)
+                    .isPresent()) {
+                impact.partition().isr().stream()
+                        .filter(evidence.doubtful()::contains)
+                        .forEach(doubtful::add);
+                ifDoubtfulFail = ifDoubtfulFail.orWorse(PartitionState.UNDER_MIN_ISR);
+            }
         }
 
         /** A cluster before and during the stop. A mismatch is only a suspicion, so each has a variant with those. */

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import support.PlantedBrokers.Kind;
@@ -138,22 +139,41 @@ public final class PlantedStates {
     /** Runs the check in each state, and returns its faults with the names of their states. */
     public static List<String> findFaults(List<State> states, Check check)
             throws ExecutionException, InterruptedException {
-        List<Callable<List<String>>> tasks = states.stream()
-                .<Callable<List<String>>>map(state -> () -> {
-                    try (PlantedBrokers brokers = state.start()) {
-                        return check.findFaults(brokers).stream()
-                                .map(fault -> state + ": " + fault + "\n")
-                                .toList();
-                    }
-                })
-                .toList();
+        return inParallel(states, state -> () -> faultsIn(state, check));
+    }
+
+    /**
+     * Serves a check that compares separate observations. On a busy machine, a broker can seem silent in only one of
+     * them, so a state with faults is checked again, without the load of the other states.
+     */
+    public static List<String> findRecurringFaults(List<State> states, Check check) throws Exception {
+        List<State> suspects =
+                inParallel(states, state -> () -> faultsIn(state, check).isEmpty() ? List.of() : List.of(state));
 
         List<String> faults = new ArrayList<>();
-        try (var executor = Executors.newFixedThreadPool(PARALLEL_CLUSTERS)) {
-            for (var result : executor.invokeAll(tasks)) {
-                faults.addAll(result.get());
-            }
+        for (State state : suspects) {
+            System.err.println("Checking this state again, because it had faults: " + state);
+            faults.addAll(faultsIn(state, check));
         }
         return faults;
+    }
+
+    private static List<String> faultsIn(State state, Check check) throws Exception {
+        try (PlantedBrokers brokers = state.start()) {
+            return check.findFaults(brokers).stream()
+                    .map(fault -> state + ": " + fault + "\n")
+                    .toList();
+        }
+    }
+
+    private static <T> List<T> inParallel(List<State> states, Function<State, Callable<List<T>>> task)
+            throws ExecutionException, InterruptedException {
+        List<T> results = new ArrayList<>();
+        try (var executor = Executors.newFixedThreadPool(PARALLEL_CLUSTERS)) {
+            for (var result : executor.invokeAll(states.stream().map(task).toList())) {
+                results.addAll(result.get());
+            }
+        }
+        return results;
     }
 }

@@ -37,7 +37,7 @@ public final class StopForecast {
     /** The brokers in an unknown state on which further partitions depend. */
     public final Set<Integer> doubtful = new TreeSet<>();
 
-    /** The worst that the stop would do to a further partition if those brokers don't work. */
+    /** The worst that the stop would do to a further partition, depending on whether those brokers work. */
     public PartitionState ifDoubtfulFail = PartitionState.HEALTHY;
 
     /** The worst that would happen to a further partition if every request on a slow link times out. */
@@ -57,16 +57,17 @@ public final class StopForecast {
 
         // In the worst case, the doubtful brokers are down, except for those that are about to be stopped.
         Set<Integer> down = new TreeSet<>(evidence.cluster().downBrokers());
-        down.addAll(evidence.doubtful());
         down.removeIf(id -> nodes.contains(id) && evidence.doubtful().contains(id));
+        ImpactModel withNodesUp = evidence.cluster().withDownBrokers(Set.copyOf(down));
+        evidence.doubtful().stream().filter(id -> !nodes.contains(id)).forEach(down::add);
         Change worstCase = new Change(evidence.cluster().withDownBrokers(down));
         ImpactModel withSlowLinksCut = after.withSlowLinksCut();
 
         for (PartitionReplicas partition : evidence.partitions()) {
             Optional<Impact> impact = expected.impactOn(partition);
             PartitionState state = impact.map(Impact::state).orElse(PartitionState.HEALTHY);
+            reliesOnReplicas |= worstCase.losesReplicaOf(partition) && state != PartitionState.NO_LEADER;
             if (expected.losesReplicaOf(partition) && state != PartitionState.NO_LEADER) {
-                reliesOnReplicas = true;
                 Optional<Impact> likely = checkRemainingReplicas(partition);
                 impact = impact.or(() -> likely);
             }
@@ -74,13 +75,15 @@ public final class StopForecast {
 
             if (!evidence.doubtful().isEmpty()) {
                 checkWorstCase(partition, state, worstCase);
+                impact.filter(each -> each.kind() == Impact.Kind.ALREADY).ifPresent(this::checkAlreadyStopped);
             }
             if (!after.links().slow().isEmpty()
                     && partition.stateIn(withSlowLinksCut).isWorseThan(partition.stateIn(after))) {
                 ifSlowLinksFail = ifSlowLinksFail.orWorse(partition.stateIn(withSlowLinksCut));
             }
             if (evidence.uncleanTopics().contains(partition.topic())
-                    && partition.leavesOnlyStaleReplicas(evidence.cluster(), after)) {
+                    && Stream.of(evidence.cluster(), withNodesUp)
+                            .anyMatch(before -> partition.leavesOnlyStaleReplicas(before, after))) {
                 unclean.add(partition.partition());
             }
         }
@@ -167,6 +170,21 @@ public final class StopForecast {
                     ifDoubtfulFail = ifDoubtfulFail.orWorse(
                             goesOffline ? PartitionState.NO_LEADER : PartitionState.UNDER_MIN_ISR);
                 });
+    }
+
+    /** A partition that seems to reject writes already may still accept them if the doubtful brokers work. */
+    private void checkAlreadyStopped(Impact impact) {
+        Set<Integer> down = new TreeSet<>(evidence.cluster().downBrokers());
+        down.removeAll(evidence.doubtful());
+        Change bestCase = new Change(evidence.cluster().withDownBrokers(down));
+        if (bestCase.impactOn(impact.partition())
+                .filter(each -> each.kind() == Impact.Kind.CAUSED)
+                .isPresent()) {
+            impact.partition().isr().stream()
+                    .filter(evidence.doubtful()::contains)
+                    .forEach(doubtful::add);
+            ifDoubtfulFail = ifDoubtfulFail.orWorse(PartitionState.UNDER_MIN_ISR);
+        }
     }
 
     /** A cluster before and during the stop. A mismatch is only a suspicion, so each has a variant with those. */

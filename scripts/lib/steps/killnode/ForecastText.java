@@ -79,9 +79,8 @@ final class ForecastText {
 
     /** Only a partition that may go offline makes a fault harmful. */
     private static Effect risk(PartitionState worst, String key, String sentence, Object... arguments) {
-        return worst == PartitionState.NO_LEADER
-                ? Effect.harm(key, sentence, arguments)
-                : Effect.note(key, sentence, arguments);
+        Effect.Risk risk = worst == PartitionState.NO_LEADER ? Effect.Risk.HARM : Effect.Risk.UNDER_MIN_ISR;
+        return new Effect(risk, sentence, key, List.of(arguments));
     }
 
     private static Effect countCaused(StopForecast forecast, int total, String more) {

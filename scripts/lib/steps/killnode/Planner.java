@@ -3,6 +3,7 @@ package scripts.lib.steps.killnode;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -86,9 +87,12 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
             ConnectedAdmin.turnTo(client.admin(), source, clients.timeoutMs());
             Peers peers = brokers.peers();
             mismatches = brokers.findMismatches(peers);
-            List<Integer> failingBrokers =
-                    reachable.stream().filter(failing::contains).toList();
-            topics = TopicEvidence.query(client.admin(), peers, failingBrokers, clients.timeoutMs());
+
+            // If a target can't list its topics, the other brokers' disks reveal those that have further replicas.
+            List<Integer> disks = Collections.disjoint(outOfReach(state), failing)
+                    ? reachable.stream().filter(failing::contains).toList()
+                    : ClusterNodes.ids(serving);
+            topics = TopicEvidence.query(client.admin(), peers, disks, clients.timeoutMs());
             List<Integer> unlisted = idsOf(
                     node -> failing.contains(node.id()) && !node.isBroker() && node.state() == Target.State.UNKNOWN);
             obstacle = topics.findObstacle(contact.view().isApacheKafka(), ClusterNodes.ids(state.brokers()), unlisted);
@@ -136,9 +140,24 @@ public record Planner(Clients clients, List<Target> known, Optional<ImpactModel.
         Set<Integer> doubtful = new TreeSet<>(topics.unlisted());
         doubtful.addAll(brokers.brokersWhose(
                 Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
-        doubtful.addAll(idsOf(node -> node.isBroker() && node.isGoneIn(state) && isFetching(node, state)));
+        doubtful.addAll(outOfReach(state));
         doubtful.addAll(brokers.behindOnMetadata());
+
+        // A running broker may have been unfenced since it was listed.
+        List<Integer> running =
+                idsOf(node -> !node.isGoneIn(state) && state.running().contains(node.id()));
+        state.brokers().stream()
+                .filter(broker -> broker.isFenced() && running.contains(broker.id()))
+                .forEach(broker -> doubtful.add(broker.id()));
         return doubtful;
+    }
+
+    /** Returns the brokers whose ports have failed, although the cluster still counts them as running. */
+    private List<Integer> outOfReach(ClusterState state) {
+        return idsOf(node -> node.isBroker()
+                && node.state() == Target.State.UNKNOWN
+                && node.isGoneIn(state)
+                && (isFetching(node, state) || state.running().contains(node.id())));
     }
 
     private static boolean isFetching(Target node, ClusterState state) {

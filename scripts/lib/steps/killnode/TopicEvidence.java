@@ -20,15 +20,16 @@ import scripts.lib.core.peers.Peers;
 /**
  * The topics that the principal can describe.
  *
- * @param hiddenCount how many other topics the failing brokers store
+ * @param hiddenCount how many other topics the searched brokers store
  * @param unclean the topics that allow unclean elections
  * @param unlisted the in-sync brokers that have no address for this client
  */
 record TopicEvidence(List<PartitionReplicas> partitions, int hiddenCount, Set<String> unclean, Set<Integer> unlisted) {
-    static TopicEvidence query(Admin admin, Peers peers, List<Integer> failingBrokers, int timeoutMs)
+    /** @param disks the brokers whose log directories are searched for hidden topics */
+    static TopicEvidence query(Admin admin, Peers peers, List<Integer> disks, int timeoutMs)
             throws ExecutionException, InterruptedException {
         // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
-        Set<String> hidden = ClusterNodes.topicsOnDisk(admin, failingBrokers);
+        Set<String> hidden = ClusterNodes.topicsOnDisk(admin, disks);
         Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
                 .get();

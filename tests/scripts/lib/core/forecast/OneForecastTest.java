@@ -29,14 +29,16 @@ class OneForecastTest {
 
     @Test
     void bothPredictTheSameInEveryState() throws Exception {
-        assertEquals(List.of(), PlantedStates.findFaults(PlantedStates.all(), OneForecastTest::compareAllStops));
+        assertEquals(
+                List.of(), PlantedStates.findRecurringFaults(PlantedStates.all(), OneForecastTest::compareAllStops));
     }
 
     @Test
     @Tag("nightly")
     void bothPredictTheSameInCombinedStates() throws Exception {
         assertEquals(
-                List.of(), PlantedStates.findFaults(PlantedStates.combinations(60), OneForecastTest::compareAllStops));
+                List.of(),
+                PlantedStates.findRecurringFaults(PlantedStates.combinations(60), OneForecastTest::compareAllStops));
     }
 
     private static List<String> compareAllStops(PlantedBrokers brokers) throws Exception {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
@@ -22,6 +23,7 @@ import scripts.lib.core.kafka.ImpactModel;
 import scripts.lib.core.observer.ClusterObserver;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
+import support.Ports;
 
 /** Tests the forecast of kill-node. Node 2 is the active controller, and t has three partitions with min ISR 2. */
 class FaultForecastTest {
@@ -157,7 +159,7 @@ class FaultForecastTest {
 
         brokers.voters = List.of(2);
         links = Optional.of(new ImpactModel.LinkFaults(Set.of(), between(1, 2), Set.of(), Set.of()));
-        assertEffects(forecast(3), "holds", "partitions", "slow-links");
+        assertEffects(forecast(3), "holds", "partitions", "slow-links UNDER_MIN_ISR");
     }
 
     @Test
@@ -330,5 +332,56 @@ class FaultForecastTest {
         brokers.lastFetchMs.put(3, System.currentTimeMillis());
 
         assertSays(forecast(1), "1 of 3 voters remains, so the quorum is lost.");
+    }
+
+    /** No quorum can confirm that broker 3 is down. A firewall may hide its port, or it may only be slow. */
+    private void startWithThirdOutOfReach() throws Exception {
+        start(Kind.ZOOKEEPER);
+        setStates(Target.State.UNKNOWN, Target.State.UNKNOWN, Target.State.UNKNOWN);
+        brokers.portOfThird = OptionalInt.of(Ports.reserve());
+    }
+
+    @Test
+    void aFailedPortDoesNotMakeTheLossOfABrokerHarmless() throws Exception {
+        startWithThirdOutOfReach();
+        assertSays(forecast(3), "This assumes that the other in-sync replicas work");
+
+        brokers.onlyLeader = OptionalInt.of(3);
+        brokers.isr = List.of(1, 3);
+        assertEffects(forecast(3), "zookeeper", "partitions", "doubtful UNDER_MIN_ISR");
+
+        brokers.isr = List.of(3);
+        Plan plan = forecast(3);
+        assertEffects(plan, "zookeeper", "partitions", "doubtful HARM");
+        assertSays(plan, "may go offline, because the state of broker 3 is unknown.");
+
+        brokers.settings.put("unclean.leader.election.enable", "true");
+        assertEffects(forecast(3), "zookeeper", "partitions", "doubtful HARM", "unclean HARM");
+    }
+
+    @Test
+    void aHiddenTopicIsHarmfulOnABrokerThatCannotListIt() throws Exception {
+        startWithThirdOutOfReach();
+        brokers.storedTopic = Optional.of("payroll");
+
+        assertEffects(forecast(3), "zookeeper", "partitions", "hidden HARM");
+    }
+
+    @Test
+    void aFailedPortDoesNotProveThatWritesHaveStoppedAlready() throws Exception {
+        startWithThirdOutOfReach();
+        brokers.onlyLeader = OptionalInt.of(1);
+        brokers.minInSync = 3;
+
+        assertEffects(forecast(1), "zookeeper", "already-stopped", "partitions", "doubtful UNDER_MIN_ISR");
+    }
+
+    @Test
+    void aFencedBrokerThatIsRunningMayBeInSyncAgain() throws Exception {
+        brokers.justUnfenced = Set.of(3);
+        brokers.onlyLeader = OptionalInt.of(3);
+        brokers.isr = List.of(3);
+
+        assertEffects(forecast(3), "holds", "partitions", "doubtful HARM");
     }
 }

@@ -98,9 +98,14 @@ public final class StallCheck implements HistoryCheck {
 
     /** Returns why the stall doesn't prove a defect. The text is empty if the description already says that. */
     private static Optional<String> excuse(History history, Entry.Stall stall) {
-        if (stall.kind() == StallKind.INTERMEDIATE_TOPIC
-                || !(history.hasHttpInput() || history.inputs.isAcknowledged(stall.input()))) {
+        if (stall.kind() == StallKind.INTERMEDIATE_TOPIC) {
             return Optional.of("");
+        }
+        if (!history.hasHttpInput() && !history.inputs.isAcknowledged(stall.input())) {
+            return Optional.of(
+                    stall.input() == Entry.NO_INPUT
+                            ? ""
+                            : "However, Kafka hadn't acknowledged the first unhandled record, so repeat the run.");
         }
         if (history.periods().stream()
                 .skip(Math.max(0, history.periods().size() - 1))

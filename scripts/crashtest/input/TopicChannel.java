@@ -66,6 +66,10 @@ public final class TopicChannel implements InputChannel {
                 patienceMs,
                 "max.block.ms",
                 patienceMs);
+
+        // A new partition may reject the first batch and accept the second, and then never accepts the first
+        // (KAFKA-15591).
+        properties.put("max.in.flight.requests.per.connection", "1");
         producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     }
 

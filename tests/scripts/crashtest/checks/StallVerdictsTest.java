@@ -31,7 +31,7 @@ class StallVerdictsTest {
     @CsvSource(delimiter = '|', textBlock = """
         out | feed 1; out a / feed 1; stall STUCK b leaderless | Doubt*had no leader*
         out | feed 1; out a / feed 1; stall INTERMEDIATE_TOPIC b | Doubt*both writes and reads*
-        out | feed 1; out a / feed 1; unanswered b; stall STUCK b | Doubt*is stuck.*
+        out | feed 1; out a / feed 1; unanswered b; stall STUCK b | Doubt*is stuck. However, Kafka hadn't acknowledged*
         out | feed 1; out a / feed 1; stall BAD_RECORD b |
         out records | feed 1; out a / feed 1; stall WAITS_FOR_INPUT b | Doubt*doesn't commit its last records*
         out http | feed 1; stall STUCK a | Doubt*Check --input-url*

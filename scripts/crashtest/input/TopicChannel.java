@@ -67,8 +67,8 @@ public final class TopicChannel implements InputChannel {
                 "max.block.ms",
                 patienceMs);
 
-        // A new partition may reject the first batch and accept the second, and then never accepts the first
-        // (KAFKA-15591).
+        // A broker that is still opening a partition may reject the first batch and accept the second. It then
+        // rejects every retry of the first batch (KAFKA-15591).
         properties.put("max.in.flight.requests.per.connection", "1");
         producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     }

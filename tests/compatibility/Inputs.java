@@ -21,7 +21,7 @@ final class Inputs {
      */
     private static final Path BUSY_MACHINE = Repository.ROOT.resolve("tests/compatibility/busy-machine.jsonl");
 
-    private static final Path STORED = Repository.ROOT.resolve("tests/released/f32adf4f");
+    private static final Path STORED = Repository.ROOT.resolve("tests/released/b6def437");
 
     /** The baseline runs these, so the candidate has to read the baseline's ledgers. */
     private static final List<String> CLIENTS = List.of(

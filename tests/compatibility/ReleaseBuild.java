@@ -22,7 +22,7 @@ import support.TestCluster.Run;
 /** Builds the latest release from the git history, and keeps the result in the user's cache. */
 public final class ReleaseBuild {
     /** After a release, update this commit, and clear the intended differences. */
-    static final String LATEST = "f32adf4f";
+    static final String LATEST = "b6def437";
 
     private static final int TIMEOUT_MINUTES = 5;
 

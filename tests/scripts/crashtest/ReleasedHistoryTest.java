@@ -94,7 +94,8 @@ class ReleasedHistoryTest {
                 "2b2f54e/crash-test-keyed",
                 "cfab036/crash-test-updates",
                 "b3b9fad/crash-test-points",
-                "f32adf4f/crash-test"
+                "f32adf4f/crash-test",
+                "b6def437/crash-test"
             })
     void aStoredRunGetsTheSameVerdictAgain(String name) throws Exception {
         Path run = RELEASE.resolveSibling(name);

@@ -32,6 +32,7 @@ import scripts.Report;
 import scripts.lib.checks.delivery.LedgerReader;
 import scripts.lib.checks.delivery.ProducerLedger;
 import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.matrix.MatrixFolder;
@@ -147,6 +148,21 @@ class ReleasedTest {
 
         assertTrue(outages.out().contains("kill node "), outages.out());
         assertEquals("", outages.err());
+    }
+
+    @Test
+    void aDrillKeepsItsNineFaultsAndItsVerdict() throws Exception {
+        Path run = copy(Repository.ROOT.resolve("tests/released/b6def437/drill"), temp.resolve("run"), "");
+        String events = run.resolve("events.jsonl").toString();
+
+        TestCluster.Run outages =
+                TestCluster.run(Outages::run, events, "--slo", "stall=8s").exits(0);
+        TestCluster.run(Report::run, run.toString()).exits(0);
+
+        assertTrue(outages.out().contains("9  pause node 1"), outages.out());
+        assertEquals("", outages.err());
+        TestCluster.run(Outages::run, events, "--slo", "stall=3s").exits(Cli.MISSED);
+        assertTrue(Files.readString(run.resolve("report.html")).contains("Every fault met the SLOs stall=8s"));
     }
 
     @Test

@@ -19,6 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import scripts.CrashTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ShellWords;
+import support.Repository;
 
 class ArgumentFilesTest {
     @TempDir
@@ -98,6 +99,16 @@ class ArgumentFilesTest {
                         "a;b",
                         "`c`",
                         "C:\\new"),
+                expand("@" + file));
+    }
+
+    @Test
+    void theFileThatTheLatestReleaseStoredKeepsItsMeaning() {
+        Path file = Repository.ROOT.resolve("tests/released/b6def437/discovery/crash-test.args");
+
+        assertEquals(
+                List.of("--input orders --output invoices -- ID_PATTERN=(\\d+)$ NOTE=it's jbang Invoicer.java"
+                        .split(" ")),
                 expand("@" + file));
     }
 

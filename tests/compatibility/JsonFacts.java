@@ -30,7 +30,8 @@ final class JsonFacts {
             String type = prefix + Objects.toString(fields.get("type"), "object");
             int index = countsByType.merge(type, 1, Integer::sum) - 1;
 
-            // The timestamp of an event is the time of the test run.
+            // The timestamp of an event is the time of the test run, and its process has a random ID.
+            fields.computeIfPresent("process", (name, value) -> value instanceof String ? "" : value);
             fields.computeIfPresent("ts", (name, value) -> value instanceof String ? "" : value);
             addValue(type + precision.position(index), fields);
         }

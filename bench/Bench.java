@@ -2,7 +2,7 @@
 //JAVA 25+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
 //SOURCES CrashTestCost.java CrashTestSpeed.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
-//SOURCES CatalogStart.java EventDelay.java LargeCluster.java MaskingCost.java
+//SOURCES CatalogStart.java EventDelay.java LargeCluster.java LargeInputs.java MaskingCost.java
 //SOURCES PlainBroker.java Workload.java WorkloadComparison.java
 //SOURCES ../scripts/Cluster.java ../tests/support/KnownServer.java
 //SOURCES ../scripts/sources/LoadTest.sources.java ../scripts/sources/Watcher.sources.java
@@ -78,7 +78,8 @@ import scripts.lib.steps.watchisr.Watcher;
  * ./jbang kill-node controller --dry-run} against {@code java -cp ... TopicCommand --describe}, whole commands; and how
  * long watch-isr takes to look again while it runs.
  *
- * <p>{@code topics}: see {@link LargeCluster}. {@code events}: see {@link EventDelay}.
+ * <p>{@code topics}: see {@link LargeCluster}. {@code large}: see {@link LargeInputs}. {@code events}: see {@link
+ * EventDelay}.
  *
  * <p>{@code accuracy}: the rate and latencies that {@code perf} reports for a simulated server, its CPU share, and how
  * soon commands exit after their timeout. It needs no cluster.
@@ -97,8 +98,8 @@ import scripts.lib.steps.watchisr.Watcher;
         description = "Ratios of kraft-lab to what people use today; below 1 is better.")
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
-            "lab, start, command, workloads, librdkafka, stub, ledger, consumer-ledger, check, witness, scale,"
-                    + " topics, events, coverage, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
+            "lab, start, command, workloads, librdkafka, stub, ledger, consumer-ledger, check, witness, scale, topics,"
+                    + " large, events, coverage, accuracy, paused-broker, crash-test, crash-speed, crash-scenarios,"
                     + " dependency-proxy, masking or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
@@ -110,8 +111,8 @@ class Bench implements Callable<Integer> {
     @Option(
             names = "--records",
             defaultValue = "1000000",
-            description =
-                    "Records per run of librdkafka, stub, the ledgers, check and witness (default: ${DEFAULT-VALUE}).")
+            description = "Records per run of librdkafka, stub, the ledgers, check, large and witness (default:"
+                    + " ${DEFAULT-VALUE}).")
     int records;
 
     @Option(
@@ -210,6 +211,7 @@ class Bench implements Callable<Integer> {
                     new WitnessCost(commands, loads("perf", "consumer-perf", "witness"), rounds, records).compare();
                 case "scale" -> compareScale();
                 case "topics" -> new LargeCluster(commands, rounds).compare();
+                case "large" -> new LargeInputs(commands, rounds, records).measure();
                 case "events" -> {
                     startOurs();
                     var others = Stream.ofNullable(baseline).map(checkout -> checkout.resolve("jbang"));
@@ -354,7 +356,7 @@ class Bench implements Callable<Integer> {
     }
 
     private void compare(String a, Run ours, String b, Run theirs) throws Exception {
-        // What is created only once isn't compared. A script's first run may only prepare for its AOT cache.
+        // What is created only once isn't compared. A script's first run may only prepare for its start cache.
         ours.run();
         ours.run();
         Commands.awaitCaches();

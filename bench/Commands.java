@@ -42,7 +42,7 @@ class Commands {
         return text;
     }
 
-    /** Waits for the JVMs that create the commands' AOT caches in the background. */
+    /** Waits for the JVMs that create the commands' start caches in the background. */
     static void awaitCaches() throws IOException, InterruptedException {
         ProcessBuilder search = new ProcessBuilder("pgrep", "-f", "StartCache|AOTClassLinking")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);

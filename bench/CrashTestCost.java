@@ -28,7 +28,7 @@ final class CrashTestCost {
 
     void compare(int rounds) throws Exception {
         new LabTime(commands, "").warmUp();
-        System.out.println("The first run doesn't count, because it starts without an AOT cache.");
+        System.out.println("The first run doesn't count, because it may have to build the application.");
         measure(DEFAULT_RATE);
 
         List<Cost> usual = new ArrayList<>();

@@ -64,7 +64,7 @@ final class ProducerComparison {
     private void compare(String servers, Target target, String baselineName, String baseline) throws Exception {
         String perf = commands.jbang() + " perf" + loads.perfOptions(servers);
 
-        // The first run of a script creates its AOT cache.
+        // The first run of a script creates its start cache.
         target.send(perf);
         Commands.awaitCaches();
         loads.interleave("perf", () -> target.send(perf), baselineName, () -> target.send(baseline));

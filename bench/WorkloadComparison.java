@@ -53,7 +53,7 @@ final class WorkloadComparison {
                 ? prepareConsumers(workload, broker, loads)
                 : prepareProducers(workload, broker, loads);
 
-        // This warms the broker up. The first run of a command also builds it, and creates its AOT cache.
+        // This warms the broker up. The first run of a command also builds it, and creates its start cache.
         loads.watch(lines.get(Tool.CATALOG));
         Commands.awaitCaches();
 

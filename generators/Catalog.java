@@ -1,3 +1,4 @@
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,10 @@ final class Catalog {
 
     private static final int MAX_COLUMNS = 120;
 
-    private static final Pattern CHOICE = Pattern.compile("(?<start>\"(?<name>[\\w-]+)\": \\{[^{]*?\n)(?<indent> *)"
-            + "\"jvm\": \"(?<set>[^\"]*)\"(?:,\\s*\"runtime-options\": \\[[^]]*])?(?:,\\s*\"properties\": \\{[^}]*})?");
+    /** An alias has the field "cache" if its command starts from a cache. The field's value names that cache. */
+    private static final Pattern CHOICE = Pattern.compile("(?m)^(?<start>(?<indent> *)"
+            + "(?:\"cache\": \"(?<cache>[^\"]*)\",\\s*)?\"jvm\": \"(?<set>[^\"]*)\")"
+            + "(?:,\\s*\"runtime-options\": \\[[^]]*])?(?:,\\s*\"properties\": \\{[^}]*})?");
 
     /** A collector lets garbage fill the initial heap, which by default grows with the machine. OpenJ9 rejects 0. */
     private static final List<String> SMALL_INITIAL_HEAP = List.of("-XX:InitialRAMPercentage=0.2");
@@ -71,13 +74,32 @@ final class Catalog {
                             "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider." + type + "::*,0.002")
                     .toList());
 
+    /**
+     * With the JVM's own thresholds, the compilers spend a third of a short run's CPU time on code that only the start
+     * uses. A load soon passes these thresholds too.
+     */
+    private static final List<String> LATE_COMPILATION = List.of(
+            "-XX:Tier3InvocationThreshold=1000",
+            "-XX:Tier3MinInvocationThreshold=500",
+            "-XX:Tier3CompileThreshold=10000",
+            "-XX:Tier4InvocationThreshold=30000",
+            "-XX:Tier4MinInvocationThreshold=4000",
+            "-XX:Tier4CompileThreshold=90000",
+            "-XX:Tier4BackEdgeThreshold=200000");
+
     /** Huge pages save page faults, and shorten the collections while a producer's buffer is full. */
     private static final List<String> MANY_RECORDS = join(
-            G1, SMALL_INITIAL_HEAP, LARGE_MAX_HEAP, EARLY_TLS_COMPILATION, List.of("-XX:+UseTransparentHugePages"));
+            G1,
+            SMALL_INITIAL_HEAP,
+            LARGE_MAX_HEAP,
+            EARLY_TLS_COMPILATION,
+            LATE_COMPILATION,
+            List.of("-XX:+UseTransparentHugePages"));
 
     private static final Map<String, List<String>> SETS = Map.of(
             "plain", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS),
             "quick-start", List.of(Jvm.IGNORE_UNKNOWN_OPTIONS, Jvm.ONLY_C1),
+            "read-events", join(List.of(Jvm.IGNORE_UNKNOWN_OPTIONS), LATE_COMPILATION),
             "watch", join(Jvm.LIGHTWEIGHT_OPTIONS, List.of("-XX:NewSize=16m", "-XX:MaxNewSize=16m")),
             "load", join(MANY_RECORDS, List.of("-XX:NewSize=192m")),
             "lab", join(MANY_RECORDS, List.of("-XX:NewSize=96m")),
@@ -96,12 +118,36 @@ final class Catalog {
         StringBuilder catalog = new StringBuilder();
         while (choice.find()) {
             String list = optionsOf(choice.group("set")).stream().collect(Collectors.joining("\", \"", "[\"", "\"]"));
-            choice.appendReplacement(
-                    catalog,
-                    "${start}${indent}\"jvm\": \"${set}\",\n${indent}\"runtime-options\": " + list
-                            + ",\n${indent}\"properties\": {\"" + CACHE_NAME + "\": \"${name}\"}");
+            String properties = choice.group("cache") == null
+                    ? ""
+                    : ",\n${indent}\"properties\": {\"" + CACHE_NAME + "\": \"${cache}\"}";
+            choice.appendReplacement(catalog, "${start},\n${indent}\"runtime-options\": " + list + properties);
         }
         return choice.appendTail(catalog).toString();
+    }
+
+    /** Returns the entry scripts of the commands that users run. */
+    static List<Path> scripts() throws IOException {
+        return aliases()
+                .map(Catalog::scriptOf)
+                .filter(file -> file.startsWith("scripts"))
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    static boolean hasCache(Path script) throws IOException {
+        return aliases()
+                .anyMatch(alias -> alias.containsKey("cache") && scriptOf(alias).equals(script));
+    }
+
+    private static Stream<Map<?, ?>> aliases() throws IOException {
+        Map<?, ?> aliases = (Map<?, ?>) JSON.std.mapFrom(FILE.toFile()).get("aliases");
+        return aliases.values().stream().map(alias -> (Map<?, ?>) alias);
+    }
+
+    private static Path scriptOf(Map<?, ?> alias) {
+        return Path.of((String) alias.get("script-ref"));
     }
 
     private static List<String> optionsOf(String set) throws BadSourceException {
@@ -126,14 +172,14 @@ final class Catalog {
     }
 
     /**
-     * Returns the lines that let a script start from an AOT cache, which StartCache creates. Unlike -XX:AOTCache, these
+     * Returns the lines that let a script start from a cache, which StartCache creates. Unlike -XX:AOTCache, these
      * options don't conflict with a user's -Xshare. The quotes allow spaces in the home directory. Warnings are off,
      * because the JVM prints one whenever it can't write its list of classes.
      *
      * @param name names the cache if the script isn't run through the catalog
      */
     static List<String> cacheDirectives(String name) {
-        String file = "${user.home}/.cache/kraft-lab-aot/${" + CACHE_NAME + ":" + name + "}";
+        String file = "${user.home}/.cache/kraft-lab-aot/${" + CACHE_NAME + ":" + name + "}.aot";
         return List.of(
                 DIRECTIVE + "\"-Dkraft-lab.cache=" + file + "\"",
                 DIRECTIVE + "-XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Formats the Java sources with palantir-java-format. It then regenerates the standalone scripts, the source lists in
+ * Formats the Java sources with palantir-java-format. It then regenerates the standalone scripts, the lists in
  * scripts/sources, and parts of pom.xml and of the catalog.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
@@ -95,6 +95,8 @@ class Format implements Callable<Integer> {
                 (check ? SourceLists.findOutdated() : SourceLists.update()).forEach(this::report);
                 update(Pom.FILE, Files.readString(Pom.FILE), Pom.generate());
                 update(Catalog.FILE, Files.readString(Catalog.FILE), Catalog.generate());
+                String jars = readIfPresent(JarLists.FILE);
+                update(JarLists.FILE, jars, JarLists.generate(jars));
             } else {
                 cache.keepEarlierEntries();
                 if (files.stream().anyMatch(file -> isBelow("scripts", file)) && Files.isDirectory(SourceLists.LISTS)) {

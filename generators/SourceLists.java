@@ -237,7 +237,9 @@ final class SourceLists {
 
     private Set<String> linesFor(Path file) throws IOException {
         Set<String> lines = new HashSet<>(Set.of(Catalog.CLEAN_STDOUT_DIRECTIVE));
-        lines.addAll(Catalog.cacheDirectives("script"));
+        if (Catalog.hasCache(file)) {
+            lines.addAll(Catalog.cacheDirectives("script"));
+        }
         for (Path source : transitiveDependencies(file)) {
             lines.add(sourceLine(source));
             lines.addAll(resourceLines(source));

@@ -141,7 +141,7 @@ record StandaloneScript(String name, Path directory) {
         header.append(
                 "// These are the options of the catalog's alias. generators/Catalog.java gives their reasons.\n");
         header.append(Catalog.directivesFor(fields.get("jvm") instanceof String set ? set : "plain"));
-        header.append("// Later runs start from an AOT cache, which the class StartCache creates.\n");
+        header.append("// Later runs start from a cache of classes, which the class StartCache creates.\n");
         Catalog.cacheDirectives((String) alias.getKey()).forEach(line -> header.append(line + "\n"));
         return header + "//DESCRIPTION " + fields.get("description") + "\n";
     }

@@ -43,6 +43,7 @@ import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.options.checks.JUnitOption;
 import scripts.lib.options.checks.StoredOptions;
@@ -127,6 +128,7 @@ public class CheckDelivery implements Callable<Integer> {
     Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

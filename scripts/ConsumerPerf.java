@@ -240,6 +240,7 @@ public class ConsumerPerf implements Callable<Integer> {
     }
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

@@ -26,6 +26,7 @@ import scripts.lib.cluster.health.HealthScreen;
 import scripts.lib.cluster.health.RestartVerdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.cli.Runner;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.options.cluster.NodesFolder;
@@ -66,6 +67,7 @@ public class Health implements Callable<Integer> {
     Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

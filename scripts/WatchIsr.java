@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 243161b3
+// The formatter notices an edit by this checksum: 16ca9813
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -15,11 +15,11 @@
 //RUNTIME_OPTIONS -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:-UseParallelGC -XX:-UseZGC
 //RUNTIME_OPTIONS -XX:-UseShenandoahGC -XX:+UseSerialGC -XX:NewSize=16m -XX:MaxNewSize=16m -Xlog:disable
 //RUNTIME_OPTIONS -XX:+DisplayVMOutputToStderr
-// Later runs start from an AOT cache, which the class StartCache creates.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}"
+// Later runs start from a cache of classes, which the class StartCache creates.
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}.aot"
 //RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}.aot"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:watch-isr}.aot.list"
 //DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition
 
 package scripts;
@@ -137,6 +137,7 @@ public class WatchIsr implements Callable<Integer> {
     private Clients clients;
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 
@@ -6175,6 +6176,9 @@ public class WatchIsr implements Callable<Integer> {
         public Runner(Object command, Output output, ConnectionOptions connection) {
             this.output = output;
             this.connection = connection;
+
+            // No option needs picocli's converters for these types, which it would load by reflection.
+            System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
             commandLine = new CommandLine(command)
                     .registerConverter(Duration.class, InputParser::parseDuration)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -6190,6 +6194,11 @@ public class WatchIsr implements Callable<Integer> {
             secretFinder = new KafkaSecrets(output.secrets)::addTyped;
             output.adaptAdvice = message -> Invocation.adaptCommands(
                     message, name -> connection.optionsFor(name, commandLine.getParseResult()));
+        }
+
+        /** Kafka's clients register with JMX, which is slow to start. This starts it while the arguments are parsed. */
+        public static void startJmxEarly() {
+            Daemons.start("jmx", ManagementFactory::getPlatformMBeanServer);
         }
 
         /** Ctrl-C interrupts the command, so that it can clean up before the JVM exits with 130. */
@@ -6208,6 +6217,7 @@ public class WatchIsr implements Callable<Integer> {
 
             // A command may run others, but only the outermost one has loaded all classes.
             String cache = System.clearProperty("kraft-lab.cache");
+            boolean isTypical = false;
             Runtime.getRuntime().addShutdownHook(onCtrlC);
             try {
                 List<String> typed = InputParser.unprotect(args);
@@ -6215,9 +6225,7 @@ public class WatchIsr implements Callable<Integer> {
                 int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
                 output.closeEvents();
                 boolean isHelp = commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested();
-                if (cache != null && !isHelp && code != USAGE && code != UNREACHABLE) {
-                    StartCache.update(cache);
-                }
+                isTypical = !isHelp && code != USAGE && code != UNREACHABLE;
                 if (isLost(out) && code == OK) {
                     throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
                 }
@@ -6230,6 +6238,9 @@ public class WatchIsr implements Callable<Integer> {
                 return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
             } finally {
                 err.flush();
+                if (cache != null) {
+                    StartCache.update(cache, isTypical);
+                }
                 if (onCtrlC.getState() == Thread.State.NEW) {
                     Runtime.getRuntime().removeShutdownHook(onCtrlC);
                 }
@@ -6865,48 +6876,87 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /**
-     * Turns the classes that a run has listed into an AOT cache. Only a background JVM writes it, so no run can fail.
+     * Turns the classes that a run has listed into a start cache. Only a background JVM writes it, so no run can fail.
+     * The
+     * cache is created without AOTClassLinking, with which a damaged file or a small heap would stop the JVM.
      */
     public static final class StartCache {
-        static void update(String cache) {
-            File list = new File(cache + ".list");
-            if (new File(cache).isFile()
-                    && System.getProperty("java.vm.info", "").contains("sharing")) {
+        /** These entries would link picocli's classes, whose old format the JVM can store only unlinked. */
+        private static final String LINKS_PICOCLI = "@cp (picocli|scripts).*|@lambda-proxy .*picocli.*";
+
+        /** @param isTypical whether this run has loaded the classes that the command usually needs */
+        static void update(String path, boolean isTypical) {
+            File cache = new File(path), list = new File(path + ".list");
+            if (cache.isFile() && System.getProperty("java.vm.info", "").contains("sharing")) {
                 // A directory in its place keeps the JVM from writing the list.
-                if (list.isFile() && list.delete()) list.mkdir();
-            } else if (list.isFile()) {
-                createInBackground(cache, ManagementFactory.getRuntimeMXBean().getInputArguments());
-            } else if (!list.delete() && list.isAbsolute()) {
-                list.getParentFile().mkdirs();
+                if (list.isFile() && list.delete()) {
+                    list.mkdir();
+                }
+            } else if (!(isTypical && list.isFile() && createInBackground(path)) && cache.isAbsolute()) {
+                // This lets the next run list its classes.
+                list.delete();
+                cache.delete();
+                cache.getParentFile().mkdirs();
             }
         }
 
-        private static void createInBackground(String cache, List<String> options) {
+        private static boolean createInBackground(String cache) {
+            List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
             if (options.stream()
-                    .anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl|Dcom.sun.man).*"))) return;
+                    .anyMatch(option -> option.matches("-(\\w*agent|Xrun|Xshare|XX:StartFl|Dcom.sun.man).*"))) {
+                return false;
+            }
+
             ProcessBuilder creator = java(StartCache.class.getName(), cache);
             options.stream()
                     .filter(option -> option.matches("-(X(?!X:Dump|log)|-).*"))
                     .forEach(creator.command()::add);
             try {
                 creator.start();
+                return true;
             } catch (IOException e) {
-                // The next run tries again.
+                return false;
             }
         }
 
         public static void main(String... args) throws Exception {
             // The list is complete when the command's exit closes this pipe.
             System.in.read();
-            Path list = Path.of(args[0] + ".training"), draft = Path.of(args[0] + ".new");
             try (var lock = new FileOutputStream(args[0] + ".lock")) {
-                if (lock.getChannel().tryLock() == null) return;
-                Files.move(Path.of(args[0] + ".list"), list, StandardCopyOption.ATOMIC_MOVE);
-                ProcessBuilder dump = java(Arrays.copyOfRange(args, 1, args.length));
+                if (lock.getChannel().tryLock() != null) {
+                    create(args[0], Arrays.copyOfRange(args, 1, args.length));
+                }
+            } finally {
+                new File(args[0] + ".list").delete();
+            }
+
+            // Version 0.9.0 named its caches without a suffix. They can stop a JVM, and nothing reads them any more.
+            File directory = new File(args[0]).getParentFile();
+            if (directory.getName().equals("kraft-lab-aot")) {
+                Arrays.stream(directory.listFiles((_, name) -> !name.contains(".aot")))
+                        .forEach(File::delete);
+            }
+        }
+
+        private static void create(String cache, String... options) throws IOException, InterruptedException {
+            Path list = Path.of(cache + ".training"), draft = Path.of(cache + ".new");
+            try {
+                Files.move(Path.of(cache + ".list"), list, StandardCopyOption.ATOMIC_MOVE);
+                Files.write(
+                        list,
+                        Files.readAllLines(list).stream()
+                                .filter(line -> !line.matches(LINKS_PICOCLI))
+                                .toList());
+
+                ProcessBuilder dump = java(options);
                 dump.command()
-                        .addAll(List.of("-Xshare:dump", "-XX:+AOTClassLinking", "-XX:SharedClassListFile=" + list));
+                        .addAll(List.of("-Xshare:dump", "-XX:-AOTClassLinking", "-XX:SharedClassListFile=" + list));
                 dump.command().add("-XX:SharedArchiveFile=" + draft);
-                if (dump.start().waitFor() == 0) Files.move(draft, Path.of(args[0]), StandardCopyOption.ATOMIC_MOVE);
+                if (dump.start().waitFor() == 0) {
+                    Files.move(draft, Path.of(cache), StandardCopyOption.ATOMIC_MOVE);
+                }
+            } finally {
+                Files.deleteIfExists(list);
                 Files.deleteIfExists(draft);
             }
         }

@@ -45,17 +45,17 @@ locate_cache_entry() {
   kl_inputs+=("${JBANG_DIR:-${HOME:-~}/.jbang}/jbang.properties")
   add_script_inputs
   checksum=$({
-    printf '%s\n' "$kl_java" "${kl_inputs[@]}"
+    printf '%s\n' "$kl_java"
     # The size and date of an installed JBang reveal an upgrade. Reading its whole jar would take too long.
     [[ -z $kl_installed ]] || LC_ALL=C ls -lL -- "$kl_jar"
     for variable in "${!JBANG_@}"; do
       [[ $variable == JBANG_STDIN_NOTTY ]] || printf '%s=%s\n' "$variable" "${!variable}"
     done
-    cat "${kl_inputs[@]}" 2> /dev/null
+    cksum "${kl_inputs[@]}" 2> /dev/null
   } | cksum)
 
   # Each JDK has its own slot, because cron may use another JDK than the shell. Dots separate the parts of the name,
-  # and the JVM splits the path of an AOT cache at colons, so both are replaced.
+  # and the JVM splits the path of a start cache at colons, so both are replaced.
   jdk=${jdk%/Contents/Home}
   jdk=${jdk##*/}
   kl_slot=$kl_cache/$kl_build_name.${kl_repo//[\/:.]/_}.on-${jdk//[:.]/_}
@@ -92,7 +92,7 @@ add_library_inputs() {
 # Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.
 load_cached_command() {
   [[ -n $kl_entry && -f $kl_entry && ! -L $kl_entry && -O $kl_entry ]] || return 1
-  local word='' last=0 option=0 cache=$kl_entry.$kl_alias.aot
+  local word='' last=0 option=0 cache=''
 
   kl_command=()
   while IFS= read -r -d '' word; do
@@ -103,8 +103,10 @@ load_cached_command() {
   unset "kl_command[last]"
 
   # Commands that share an entry still load different classes.
-  if [[ -n $kl_main_class ]] && choose_aot_options "$cache"; then
-    kl_aot_options+=(-Dkraft-lab.cache="$cache")
+  kl_aot_options=()
+  if [[ -n $kl_main_class ]] && has_field "$kl_alias" cache; then
+    cache=$kl_entry.${BASH_REMATCH[1]}.aot
+    ! choose_aot_options "$cache" || kl_aot_options+=(-Dkraft-lab.cache="$cache")
   fi
   apply_alias "${kl_aot_options[@]}"
 
@@ -130,6 +132,8 @@ store_command() {
 
   local temporary=$kl_entry.$$
   rm -rf "$kl_slot".*
+  delete_files_without_owner
+  record_slot_owner
   if ! { printf '%s\0' "${kl_command[@]}" "$kl_entry" > "$temporary" && mv -f "$temporary" "$kl_entry"; } 2> /dev/null
   then
     rm -f "$temporary"

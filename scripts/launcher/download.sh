@@ -82,7 +82,7 @@ install_jar() {
   [[ $checksum == "$kl_sha256 "* ]] ||
     die "The file $jar from $origin has the wrong SHA-256 checksum (${checksum%% *}). $remedy"
 
-  # The AOT caches of an earlier download don't match the new jar.
+  # The start caches of an earlier download don't match the new jar.
   rm -rf "$kl_cache"/jbang-*.aot*
   mv -f "$jar" "$kl_jar" || die_of_full_cache
 }

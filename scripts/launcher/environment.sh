@@ -3,7 +3,7 @@
 
 kl_java=''           # The java executable, with links resolved.
 kl_java_release=''   # The JDK's "release" file, which names its version.
-kl_cache=''          # The directory for the downloaded JBang, cached commands and AOT caches.
+kl_cache=''          # The directory for the downloaded JBang, cached commands and start caches.
 kl_cache_problem=''  # The error message if there is no usable cache directory.
 
 log() {

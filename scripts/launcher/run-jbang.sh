@@ -7,7 +7,7 @@
 kl_installed=''        # The start script of an installed JBang.
 kl_jar=''              # The jar of the installed JBang, or of the downloaded one.
 kl_jbang_options=()    # The options of JBang's JVM.
-kl_jbang_cache=''      # The AOT cache of JBang's classes, if this run may use one.
+kl_jbang_cache=''      # The start cache of JBang's classes, if this run may use one.
 kl_printed_command=''  # The command as JBang printed it.
 kl_unparsed=''         # The part of it that parse_command didn't understand.
 
@@ -102,13 +102,13 @@ run_jbang() {
   fi
   kl_exit_code=$?
 
-  if ((kl_exit_code == kl_exit_with_command)); then
-    # Resolving one of our commands loads most of JBang's classes.
-    if [[ -n $kl_jbang_cache && -n $kl_alias ]]; then
-      create_aot_cache "$kl_jbang_cache" "${kl_brief_jvm[@]}" -classpath "$kl_jar"
-    fi
-    return
+  # Resolving one of our commands loads most of JBang's classes.
+  if [[ -n $kl_jbang_cache && -n $kl_alias ]] && ((kl_exit_code == kl_exit_with_command)); then
+    create_aot_cache "$kl_jbang_cache" "${kl_brief_jvm[@]}" -classpath "$kl_jar"
+  elif [[ -n $kl_jbang_cache ]]; then
+    rm -f "$kl_jbang_cache.list"
   fi
+  ((kl_exit_code != kl_exit_with_command)) || return 0
 
   [[ -z $kl_printed_command ]] || printf '%s\n' "$kl_printed_command"
   ((kl_exit_code == 0)) || [[ -z $kl_alias ]] || report_unwritable_directory
@@ -131,7 +131,8 @@ choose_jbang_options() {
   # An installed JBang gets no cache, because it can be upgraded at any time.
   [[ -z $kl_installed ]] || return
   cache=$(cat "$kl_java" "$kl_java_release" 2> /dev/null | cksum)
-  cache=$kl_cache/jbang-$kl_version.${cache// /-}.aot
+  # The name differs from that of version 0.9.0, whose cache can stop the JVM.
+  cache=$kl_cache/jbang-$kl_version-${cache// /-}.aot
   if choose_aot_options "$cache"; then
     kl_jbang_cache=$cache
     kl_jbang_options+=("${kl_aot_options[@]}")

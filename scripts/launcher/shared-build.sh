@@ -11,6 +11,7 @@ kl_list=()        # The result of read_list_field.
 
 kl_library_build=scripts/all/LibraryCommands.java
 kl_standalone_build=scripts/all/StandaloneScripts.java
+kl_jar_lists=scripts/sources/jars.txt
 
 choose_build() {
   local entry_script='^scripts/([[:alnum:]]+)[.]java$' script='' standalone=''
@@ -49,17 +50,39 @@ remove_merged_options() {
   kl_command=("${words[@]}")
 }
 
-# If kl_command starts a shared build, gives it the JVM options, the class and the arguments of the user's command.
+# If kl_command starts a shared build, gives it the JVM options, jars, class and the arguments of the user's command.
 # This function's arguments are further JVM options.
 apply_alias() {
   [[ -n $kl_main_class ]] || return 0
   local java=${kl_command[0]} last=$((${#kl_command[@]} - 1))
+  remove_unneeded_jars
   unset 'kl_command[0]' "kl_command[last]"
 
   read_list_field runtime-options
   kl_command=("$java" "${kl_list[@]}" "$@" "${kl_command[@]}" "$kl_main_class")
   read_list_field arguments
   kl_command+=("${kl_list[@]}")
+}
+
+# The JVM opens every jar of the class path at its start. JarLists.java generates the list of those that are needed.
+remove_unneeded_jars() {
+  local script='' artifacts='' jar='' directory='' kept='' index=$((${#kl_command[@]} - 2))
+  # On Windows, a class path has another form, and stays whole.
+  [[ ${kl_command[index - 1]} == -classpath && ${kl_command[index]} == /* ]] || return 0
+  while read -r script artifacts; do
+    [[ scripts.$script != "$kl_main_class" ]] || break
+  done 2> /dev/null < "$kl_repo/$kl_jar_lists"
+  [[ -n $script ]] || return 0
+
+  # The build's own jar comes first. In a Maven repository, a jar's path ends with ARTIFACT/VERSION/FILE.
+  local IFS=:
+  set -f
+  for jar in ${kl_command[index]}; do
+    directory=${jar%/*/*}
+    [[ -n $kept && "$artifacts " != *" ${directory##*/} "* ]] || kept+=${kept:+:}$jar
+  done
+  set +f
+  kl_command[index]=$kept
 }
 
 # Reads the list of strings named $1 from the command's alias into kl_list. The strings can't contain " or ].

@@ -2,6 +2,10 @@
 //SOURCES DeliveryCheck.sources.java
 //SOURCES ReportedStoredCheck.sources.java
 //SOURCES OwnFiles.sources.java
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot"
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
 //SOURCES ../lib/checks/delivery/DeliveryTestCases.java
 //SOURCES ../lib/checks/delivery/JoinedLedgers.java
 //SOURCES ../lib/checks/delivery/LedgerKind.java

@@ -12,8 +12,8 @@
 //SOURCES Cluster.sources.java
 //SOURCES FindMaxRate.sources.java
 //SOURCES CheckTopic.sources.java
-//SOURCES WatchLeaders.sources.java
 //SOURCES ConsumerPerf.sources.java
+//SOURCES WatchLeaders.sources.java
 //FILES completion.bash=../lib/core/cli/completion/completion.bash
 //FILES completion.fish=../lib/core/cli/completion/completion.fish
 //FILES jbang-catalog.json=../../jbang-catalog.json

@@ -1,5 +1,9 @@
 // Generated for scripts/ConsumerPerf.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
+//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot"
+//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot.list"
+//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.aot"
+//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
 //SOURCES ../lib/clients/group/GroupProtocol.java
 //SOURCES ../lib/clients/group/GroupSettings.java
 //SOURCES ../lib/clients/group/ProcessingMode.java

@@ -1,8 +1,4 @@
 // Generated for scripts/lib/steps/perftest/LoadTest.java by './jbang format'. Do not edit.
-//RUNTIME_OPTIONS "-Dkraft-lab.cache=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}"
-//RUNTIME_OPTIONS "-XX:DumpLoadedClassList=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}.list"
-//RUNTIME_OPTIONS "-XX:SharedArchiveFile=${user.home}/.cache/kraft-lab-aot/${kraft-lab-name:script}"
-//RUNTIME_OPTIONS -XX:+VerifySharedSpaces -XX:-PrintWarnings -XX:-AutoCreateSharedArchive
 //RUNTIME_OPTIONS -Xlog:disable -XX:+DisplayVMOutputToStderr
 //SOURCES ../lib/core/cli/ClientFile.java
 //SOURCES ../lib/core/cli/ClientHints.java

@@ -145,7 +145,7 @@ public class TestLane {
         boolean isIsolated = Tags.CLUSTER.contains(lane) && canIsolate();
         List<String> command = new ArrayList<>(isIsolated ? ISOLATED : List.of());
         command.addAll(ChildArchive.java());
-        // JBang also gives the runner the options and the AOT caches of all the scripts that it includes.
+        // JBang also gives the runner the options and the start caches of all the scripts that it includes.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !option.matches("-XX:(?!CompilationMode|.DisplayVM).*|-Dkraft-lab.cache=.*"))
                 .forEach(command::add);

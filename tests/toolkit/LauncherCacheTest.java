@@ -9,6 +9,7 @@ import java.util.*;
 import java.util.stream.*;
 import java.util.stream.Stream;
 import java.util.zip.*;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 
 /**
@@ -338,5 +339,56 @@ class LauncherCacheTest extends LauncherFixture {
         Path kept = remembered("more");
         run(quick, "", link.toString(), "more");
         assertTrue(Files.exists(kept), "deleted " + kept);
+    }
+
+    @Test
+    void theFilesOfADeletedCloneOrJdkAreDeletedByTheNextCommandOfAnyClone() throws Exception {
+        Path java = quickJava(true);
+        Map<String, String> quick = Map.of("JAVA_HOME", java.toString());
+        run(quick, "", link.toString(), "more");
+        run("tiny", "exit", "0");
+        Path gone = Files.createDirectories(temp.resolve("gone"));
+        copyLauncherTo(gone);
+        Files.copy(repo.resolve("jbang-catalog.json"), gone.resolve("jbang-catalog.json"));
+        run(quick, "", gone.resolve("jbang").toString(), "more");
+        Files.createFile(cache.resolve(filesWith("_gone.on-quick.").getFirst() + ".more.aot"));
+
+        run("tiny", "exit", "0");
+        assertEquals(3, filesWith("_gone.on-quick.").size());
+
+        Utils.delete(gone.toFile());
+        run("tiny", "exit", "0");
+        assertEquals(List.of(), filesWith("_gone.on-quick."));
+        assertNotEquals(List.of(), filesWith(".on-quick."));
+
+        Utils.delete(java.toFile());
+        run("tiny", "exit", "0");
+        assertEquals(List.of(), filesWith(".on-quick."));
+    }
+
+    /** That release recorded no owners, and its caches can stop a JVM. */
+    @Test
+    void theFirstBuildDeletesTheCachesOfTheEarlierRelease() throws Exception {
+        awaitCaches();
+        for (String name : filesWith(".aot")) {
+            Files.delete(cache.resolve(name));
+        }
+        Files.createFile(cache.resolve("jbang-0.132.1.4135210614-17867.aot"));
+        Files.createFile(cache.resolve("_all._home_old.on-jdk-25.1-2.lab.aot"));
+        Files.createDirectory(cache.resolve("_all._home_old.on-jdk-25.1-2.lab.aot.list"));
+        forget();
+
+        assertEquals(0, run("tiny", "exit", "0").code());
+        awaitCaches();
+
+        List<String> left = filesWith(".aot");
+        assertTrue(String.join(" ", left).matches("(jbang-[.0-9]+-[0-9]+-[0-9]+[.]aot) \\1[.]pid"), left.toString());
+    }
+
+    private static List<String> filesWith(String part) {
+        return Stream.of(cache.toFile().list())
+                .filter(name -> name.contains(part))
+                .sorted()
+                .toList();
     }
 }

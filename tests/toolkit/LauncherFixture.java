@@ -120,10 +120,10 @@ abstract class LauncherFixture {
         }
     }
 
-    /** Waits for the JVMs that create AOT caches in the background. */
+    /** Waits for the JVMs that create start caches in the background. */
     static void awaitCaches() throws Exception {
         TestCluster.await(
-                "the AOT caches",
+                "the start caches",
                 () -> ProcessHandle.allProcesses()
                         .noneMatch(process ->
                                 process.info().commandLine().orElse("").contains(cache.toString())));
@@ -188,7 +188,7 @@ abstract class LauncherFixture {
     /** Returns the file with the remembered command of an alias. */
     static Path remembered(String alias) throws Exception {
         return kept(alias).stream()
-                .filter(file -> !file.toString().contains(".aot"))
+                .filter(file -> !file.toString().matches(".*[.](aot.*|owner)"))
                 .findFirst()
                 .orElseThrow();
     }

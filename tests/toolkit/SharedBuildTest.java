@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,7 @@ class SharedBuildTest extends LauncherFixture {
         Files.writeString(clone.resolve("jbang-catalog.json"), """
             {"aliases": {"first": {"script-ref": "scripts/First.java", "runtime-options": ["-XX:CICompilerCount=3"]},
              "third": {"script-ref": "scripts/First.java", "runtime-options": ["-Xss3m"]},
-                         "second": {"script-ref": "scripts/Second.java", "runtime-options": ["-Xss2m"]}}}
+             "second": {"script-ref": "scripts/Second.java", "cache": "second", "runtime-options": ["-Xss2m"]}}}
             """);
         Files.writeString(clone.resolve("scripts/Second.java"), """
             package scripts;
@@ -132,10 +133,11 @@ class SharedBuildTest extends LauncherFixture {
         for (ContractTest.Alias alias : ContractTest.scripts()) {
             Map<?, ?> fields = (Map<?, ?>) aliases.get(alias.name());
 
-            // The launcher names the AOT cache itself.
-            assertEquals(Map.of("kraft-lab-name", alias.name()), fields.remove("properties"));
+            // The launcher names the start cache itself.
+            Object cacheName = fields.get("cache");
+            assertEquals(cacheName == null ? null : Map.of("kraft-lab-name", cacheName), fields.remove("properties"));
             assertTrue(
-                    Set.of("script-ref", "description", "group", "jvm", "arguments", "runtime-options")
+                    Set.of("script-ref", "description", "group", "cache", "jvm", "arguments", "runtime-options")
                             .containsAll(fields.keySet()),
                     "the launcher would ignore a field of " + fields);
 
@@ -143,8 +145,10 @@ class SharedBuildTest extends LauncherFixture {
             if (fields.get("runtime-options") instanceof List<?> options) {
                 expected.addAll(options);
             }
-            expected.addAll(List.of("-Xlog:disable", "-XX:-PrintWarnings", "-XX:+VerifySharedSpaces"));
-            expected.addAll(List.of("-XX:DumpLoadedClassList=.list", "-Dkraft-lab.cache="));
+            if (cacheName != null) {
+                expected.addAll(List.of("-Xlog:disable", "-XX:-PrintWarnings", "-XX:+VerifySharedSpaces"));
+                expected.addAll(List.of("-XX:DumpLoadedClassList=.list", "-Dkraft-lab.cache="));
+            }
             expected.addAll(List.of(
                     "-classpath",
                     SourceFormTest.steps().contains(alias.file()) ? "/." : "/",
@@ -153,9 +157,55 @@ class SharedBuildTest extends LauncherFixture {
             expected.add("typed");
 
             Ended ended = run(environment, "", clone.resolve("jbang").toString(), alias.name(), "typed");
-            String ownCache = Pattern.quote(cache.toString()) + ".*[.]" + alias.name() + "[.]aot";
+            String ownCache = Pattern.quote(cache.toString()) + ".*[.]" + cacheName + "[.]aot";
             assertEquals(expected, ended.out().replaceAll(ownCache, "").lines().toList(), ended.err());
         }
+    }
+
+    @Test
+    void aCommandGetsOnlyTheJarsThatItsScriptNeeds() throws Exception {
+        Path clone = cloneWithTwoCommands("own jars");
+        Files.writeString(clone.resolve("scripts/all/LibraryCommands.java"), """
+            //DEPS info.picocli:picocli:4.7.7
+            //DEPS org.slf4j:slf4j-api:2.0.20
+            //SOURCES ../First.java ../Second.java
+            //MAIN scripts.First
+            class LibraryCommands {}
+            """);
+        for (String script : List.of("First", "Second")) {
+            Files.writeString(clone.resolve("scripts/" + script + ".java"), """
+                package scripts;
+                class %s {
+                    public static void main(String... args) {
+                        System.out.print(System.getProperty("java.class.path").replaceAll("[^:]*/", ""));
+                    }
+                }
+                """.formatted(script));
+        }
+        Path lists = Files.createDirectories(clone.resolve("scripts/sources"));
+        Files.writeString(lists.resolve("jars.txt"), "SecondToo 1 picocli\nSecond 2 picocli-extra slf4j-api\n");
+
+        Ended listed = run(Map.of(), "", clone + "/jbang", "second");
+        Ended unlisted = run(Map.of(), "", clone + "/jbang", "first");
+
+        assertEquals("LibraryCommands.jar:slf4j-api-2.0.20.jar", listed.out(), listed.err());
+        assertEquals("LibraryCommands.jar:picocli-4.7.7.jar:slf4j-api-2.0.20.jar", unlisted.out(), unlisted.err());
+    }
+
+    /** A cache takes up to about 40 MB, and those of a clone must stay below 500 MB. */
+    @Test
+    void atMostTwelveCommandsHaveACache() throws Exception {
+        Map<?, ?> aliases = (Map<?, ?>) JSON.std
+                .mapFrom(Repository.ROOT.resolve("jbang-catalog.json").toFile())
+                .get("aliases");
+
+        long caches = aliases.values().stream()
+                .map(fields -> ((Map<?, ?>) fields).get("cache"))
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+
+        assertTrue(caches <= 12, caches + " commands have a cache.");
     }
 
     @Test

@@ -331,6 +331,14 @@ class ClusterTest {
         assertTrue(Files.readString(data.resolve("kafka01/node.json")).contains("-XX:SharedArchiveFile=" + archive));
         atHome(home, data, "down", "");
         assertEquals(List.of(), creators(home), "once");
+
+        // A power cut can leave zeroed blocks in the archive.
+        byte[] damaged = Files.readAllBytes(archive);
+        Arrays.fill(damaged, damaged.length / 8, damaged.length / 2, (byte) 0);
+        Files.delete(archive);
+        Files.write(archive, damaged);
+        atHome(home, data, "up", "To watch it in a browser");
+        atHome(home, data, "down", "");
         assertEquals(
                 List.of("theirs", "theirs"), List.of(Files.readString(theirs), Files.readString(data.resolve("lock"))));
     }

@@ -54,7 +54,6 @@ public final class MemberProcess implements RunningMember {
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms64m"));
         command.addAll(jvmOptions(securityProtocol));
         command.addAll(Jvm.CLEAN_STDOUT_OPTIONS);
-        command.addAll(Jvm.cacheOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);
         // The arguments already select the cluster and its client properties.

@@ -87,6 +87,8 @@ public final class ClassArchive {
         if (Files.exists(archive) && Files.size(archive) > 0) {
             // Without a word about an archive that does not fit: the node then starts without it.
             options.addAll(List.of("-Xlog:disable", "-Xlog:all=error:stderr", "-XX:SharedArchiveFile=" + archive));
+            // A damaged archive would otherwise crash the node.
+            options.add("-XX:+VerifySharedSpaces");
         } else if (isMissing() && !Files.exists(classes) && node.id == 1) {
             options.add("-XX:DumpLoadedClassList=" + listOf(node));
         }

@@ -1,6 +1,5 @@
 package scripts.lib.core.cli;
 
-import java.lang.management.ManagementFactory;
 import java.util.List;
 
 /** Provides options for child JVMs. The catalog's options are generated from these too. */
@@ -34,16 +33,4 @@ public final class Jvm {
             .toList();
 
     private Jvm() {}
-
-    /**
-     * Returns the options that let a child JVM with the same class path use this JVM's AOT cache. The cache fits only a
-     * JVM with the same native access. The list is empty if this JVM has no usable cache.
-     */
-    public static List<String> cacheOptions() {
-        boolean hasCache = System.getProperty("java.vm.info", "").contains("sharing");
-        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option ->
-                        hasCache && option.matches("-XX:(SharedArchiveFile=|.VerifyShared).*|--enable-native.*"))
-                .toList();
-    }
 }

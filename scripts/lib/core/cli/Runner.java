@@ -3,6 +3,7 @@ package scripts.lib.core.cli;
 import static scripts.lib.core.util.ExitCodes.*;
 
 import java.io.*;
+import java.lang.management.ManagementFactory;
 import java.net.*;
 import java.time.*;
 import java.util.*;
@@ -14,6 +15,7 @@ import picocli.CommandLine;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.connection.LabCluster;
+import scripts.lib.core.util.Daemons;
 
 /** Runs a command, and turns its failures and Ctrl-C into a message and an exit code. */
 public final class Runner {
@@ -35,6 +37,9 @@ public final class Runner {
     public Runner(Object command, Output output, ConnectionOptions connection) {
         this.output = output;
         this.connection = connection;
+
+        // No option needs picocli's converters for these types, which it would load by reflection.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         commandLine = new CommandLine(command)
                 .registerConverter(Duration.class, InputParser::parseDuration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -50,6 +55,11 @@ public final class Runner {
         secretFinder = new KafkaSecrets(output.secrets)::addTyped;
         output.adaptAdvice = message ->
                 Invocation.adaptCommands(message, name -> connection.optionsFor(name, commandLine.getParseResult()));
+    }
+
+    /** Kafka's clients register with JMX, which is slow to start. This starts it while the arguments are parsed. */
+    public static void startJmxEarly() {
+        Daemons.start("jmx", ManagementFactory::getPlatformMBeanServer);
     }
 
     /** Like the default for the advice, but keeps --runtime and --data-dir too. */
@@ -78,6 +88,7 @@ public final class Runner {
 
         // A command may run others, but only the outermost one has loaded all classes.
         String cache = System.clearProperty("kraft-lab.cache");
+        boolean isTypical = false;
         Runtime.getRuntime().addShutdownHook(onCtrlC);
         try {
             List<String> typed = InputParser.unprotect(args);
@@ -85,9 +96,7 @@ public final class Runner {
             int code = commandLine.setExpandAtFiles(false).execute(expanded.toArray(String[]::new));
             output.closeEvents();
             boolean isHelp = commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested();
-            if (cache != null && !isHelp && code != USAGE && code != UNREACHABLE) {
-                StartCache.update(cache);
-            }
+            isTypical = !isHelp && code != USAGE && code != UNREACHABLE;
             if (isLost(out) && code == OK) {
                 throw new Exit(FAILED, "The output couldn't be written. Check whether the disk is full.");
             }
@@ -100,6 +109,9 @@ public final class Runner {
             return explain(new Exit(FAILED, "The command ran out of memory. " + advice));
         } finally {
             err.flush();
+            if (cache != null) {
+                StartCache.update(cache, isTypical);
+            }
             if (onCtrlC.getState() == Thread.State.NEW) {
                 Runtime.getRuntime().removeShutdownHook(onCtrlC);
             }

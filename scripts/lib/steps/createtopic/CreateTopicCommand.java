@@ -121,6 +121,7 @@ public class CreateTopicCommand implements Callable<Integer> {
     private final List<String> emptyArgumentFiles = new ArrayList<>();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

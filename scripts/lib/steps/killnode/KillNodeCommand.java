@@ -110,6 +110,7 @@ public class KillNodeCommand implements Callable<Integer> {
     Output output = new Output();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }

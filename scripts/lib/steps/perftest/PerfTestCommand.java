@@ -94,6 +94,7 @@ public class PerfTestCommand implements Callable<Integer> {
     Connector connector = new Connector();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }

@@ -146,6 +146,7 @@ public class ResilientProducerCommand implements Callable<Integer> {
     Output output = new Output();
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         ReleasablePipe.install();
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }

@@ -100,6 +100,7 @@ public class WatchIsrCommand implements Callable<Integer> {
     private Clients clients;
 
     public static void main(String... args) {
+        Runner.startJmxEarly();
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +14,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import scripts.FindController;
+import scripts.Outages;
 import support.Repository;
 import support.TestCluster;
 
@@ -33,6 +39,7 @@ import support.TestCluster;
 @Tag("slow")
 class StartCacheTest {
     private static final int EXIT_CODE = 13;
+    private static final int BLOCK_BYTES = 4096;
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
@@ -49,7 +56,7 @@ class StartCacheTest {
         public static void main(String... args) {
             System.out.print("result");
             System.err.print(System.getProperty("java.vm.info").contains("sharing"));
-            StartCache.update(System.getProperty("kraft-lab.cache"));
+            StartCache.update(System.getProperty("kraft-lab.cache"), true);
             System.exit(EXIT_CODE);
         }
     }
@@ -74,7 +81,7 @@ class StartCacheTest {
     @BeforeEach
     void packProgram() throws IOException {
         home = directory.resolve("my home");
-        cache = home.resolve(".cache/kraft-lab-aot/find-controller");
+        cache = home.resolve(".cache/kraft-lab-aot/find-controller.aot");
         list = Path.of(cache + ".list");
         jar = directory.resolve("program.jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
@@ -144,18 +151,17 @@ class StartCacheTest {
         assertTrue(Files.isDirectory(list), "A run with a cache needn't list its classes.");
 
         byte[] whole = Files.readAllBytes(cache);
+        Files.delete(cache);
         byte[] zeroed = whole.clone();
         Arrays.fill(zeroed, whole.length / 4, whole.length / 2, (byte) 0);
         byte[] foreign = new String(whole, StandardCharsets.ISO_8859_1)
                 .replaceFirst("Server VM \\(\\d\\d", "Server VM (99")
                 .getBytes(StandardCharsets.ISO_8859_1);
         for (byte[] damaged : List.of(Arrays.copyOf(whole, whole.length / 2), zeroed, foreign)) {
-            Files.delete(cache);
             Files.write(cache, damaged);
-            Files.delete(list);
-            Files.createDirectory(list);
 
             assertFalse(run());
+            assertEquals(List.of("find-controller.aot.lock"), filesBesideCache());
             Files.createDirectory(list);
         }
 
@@ -173,7 +179,101 @@ class StartCacheTest {
         run("-Xshare:off");
         run("-Dcom.sun.management.jmxremote.local.only=true");
 
-        assertFalse(Files.exists(cache));
+        assertEquals(List.of(), filesBesideCache());
+    }
+
+    private List<String> filesBesideCache() {
+        return Stream.of(cache.getParent().toFile().list()).sorted().toList();
+    }
+
+    /** The user's cache from 0.9.0 may be one with which no JVM starts. */
+    @Test
+    void theFilesOfTheEarlierReleaseAreIgnoredAndDeleted() throws Exception {
+        Path earlier = Files.createDirectories(cache.getParent());
+        for (String name : List.of("find-controller", "find-controller.training", "lab", "lab.lock", "perf.aot")) {
+            Files.writeString(earlier.resolve(name), "");
+        }
+        Files.createDirectory(earlier.resolve("lab.list"));
+
+        assertFalse(run());
+
+        assertEquals(List.of("find-controller.aot", "find-controller.aot.lock", "perf.aot"), filesBesideCache());
+    }
+
+    /** The heap's objects and the map of pointers are at the end of the file, so that part gets more of the damage. */
+    @Test
+    void noDamageCollectorOrHeapChangesTheResultOfARealCommand() throws Exception {
+        Files.createDirectories(cache.getParent());
+        String classPath = classPathOfJars();
+        List<Object> expected = runOutages(classPath, "");
+        assertEquals(Cli.MISSED, expected.getFirst());
+        awaitBackground();
+        byte[] whole = Files.readAllBytes(cache);
+
+        List<String> heaps = new ArrayList<>(List.of("-XX:+UseSerialGC -Xmx64m -XX:NewSize=62m"));
+        for (String collector : List.of("G1", "Serial", "Parallel", "Z", "Shenandoah")) {
+            heaps.add("-XX:+Use" + collector + "GC -Xmx24m");
+        }
+        heaps.add("-XX:+UnlockExperimentalVMOptions -XX:+UseEpsilonGC -Xmx256m");
+        for (String heap : heaps) {
+            plantCache(whole);
+            assertEquals(expected, runOutages(classPath, heap), heap);
+        }
+
+        Random random = new Random(1);
+        for (int place = 0; place < 20; place++) {
+            int start = switch (place % 4) {
+                case 0 -> random.nextInt(1024);
+                case 1 -> random.nextInt(whole.length - BLOCK_BYTES);
+                default -> whole.length - BLOCK_BYTES - random.nextInt(whole.length / 16);
+            };
+            byte[] damaged = whole.clone();
+            Arrays.fill(damaged, start, start + BLOCK_BYTES, (byte) (random.nextBoolean() ? 0 : random.nextInt()));
+            plantCache(damaged);
+
+            String heap = heaps.get(place % heaps.size());
+            assertEquals(expected, runOutages(classPath, heap), "damage at " + start + " with " + heap);
+        }
+    }
+
+    private void plantCache(byte[] content) throws IOException {
+        Files.deleteIfExists(cache);
+        Files.write(cache, content);
+        Files.createDirectories(list);
+    }
+
+    /** A cache can't hold the classes of a directory, in which Maven keeps ours. */
+    private String classPathOfJars() throws Exception {
+        Path ours = Path.of(Outages.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        Files.delete(jar);
+        if (Files.isDirectory(ours)) {
+            ToolProvider tool = ToolProvider.findFirst("jar").orElseThrow();
+            assertEquals(0, tool.run(System.out, System.err, "c0f", jar.toString(), "-C", ours.toString(), "."));
+        } else {
+            Files.copy(ours, jar);
+        }
+
+        Stream<String> libraries = Stream.of(
+                        System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(path -> path.matches(".*(picocli|kafka-clients|jackson|slf4j|commons-io)[^/]*[.]jar"));
+        return Stream.concat(Stream.of(jar.toString()), libraries).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Returns the exit code and stdout. */
+    private List<Object> runOutages(String classPath, String userOptions) throws Exception {
+        Path events = Repository.ROOT.resolve("tests/released/b6def437/run/events.jsonl");
+        List<String> command = javaWithHeaderOptions();
+        command.addAll(List.of("-cp", classPath, Outages.class.getName(), events.toString(), "--slo", "stall=1ms"));
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().put("JAVA_TOOL_OPTIONS", userOptions);
+
+        Process process = builder.directory(directory.toFile()).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return List.of(process.waitFor(), out);
     }
 
     /** Even root can't create a directory below a file. */
@@ -200,8 +300,7 @@ class StartCacheTest {
         Path obstacle = Files.createDirectories(Path.of(cache + ".new", "obstacle"));
 
         assertFalse(run());
-        assertTrue(Files.exists(Path.of(cache + ".training")), "The background JVM has tried to create the cache.");
-        assertFalse(Files.exists(cache));
+        assertEquals(List.of("find-controller.aot.lock", "find-controller.aot.new"), filesBesideCache());
 
         Files.delete(obstacle);
         Files.delete(obstacle.getParent());
@@ -209,20 +308,25 @@ class StartCacheTest {
         assertTrue(run());
     }
 
-    /** The first usable run creates the directory, so its absence shows that the run wasn't used. */
+    /** Only the background JVM creates the lock file. */
     @ParameterizedTest
     @CsvSource({"--help, false", "--unknown, false", "10, false", "13, true"})
     void aRunThatLoadsFewClassesDoesNotTrainTheCache(String argument, boolean isUsed) throws Exception {
+        Files.createDirectories(cache.getParent());
         List<String> command = javaWithHeaderOptions();
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ExitCommand.class.getName(), argument));
+        // The jar lets awaitBackground recognize the background JVM.
+        String classPath = jar + File.pathSeparator + System.getProperty("java.class.path");
+        command.addAll(List.of("-cp", classPath, ExitCommand.class.getName(), argument));
 
         new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectErrorStream(true)
                 .start()
                 .waitFor();
+        awaitBackground();
 
-        assertEquals(isUsed, Files.exists(cache.getParent()));
+        assertEquals(isUsed, Files.exists(Path.of(cache + ".lock")));
+        assertFalse(Files.exists(list));
     }
 
     /** The generator leaves out the members that a script doesn't name. */

@@ -6,9 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Times the commands that read records, events or a cluster's state, on large inputs. Each figure is the time of a
- * whole
- * command through the launcher. The commands that generate load have their own benchmarks.
+ * Times the commands that read records, events or a cluster's state, on large inputs and through the launcher. The
+ * commands that generate load have their own benchmarks.
  */
 class LargeInputs {
     private static final int WIDE_TOPICS = 3;

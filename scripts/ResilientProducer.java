@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/resilientproducer, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 8dc79fd7
+// The formatter notices an edit by this checksum: 8cc72ed0
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3868,7 +3868,9 @@ public class ResilientProducer implements Callable<Integer> {
             });
         }
 
-        /** Every alias sets the property, so a script without it was started by the name of its file. */
+        /**
+         * Each alias of the six scripts sets the property, so a script without it was started by the name of its file.
+         */
         private static boolean isCopy(String name) {
             String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
             return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);
@@ -5969,9 +5971,11 @@ public class ResilientProducer implements Callable<Integer> {
                     list.mkdir();
                 }
             } else if (!(isTypical && list.isFile() && createInBackground(path)) && cache.isAbsolute()) {
-                // This lets the next run list its classes.
+                // This lets the next run list its classes. A cache that has appeared during this run may be usable.
                 list.delete();
-                cache.delete();
+                if (cache.lastModified() < ManagementFactory.getRuntimeMXBean().getStartTime()) {
+                    cache.delete();
+                }
                 cache.getParentFile().mkdirs();
             }
         }

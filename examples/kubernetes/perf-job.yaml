@@ -48,6 +48,9 @@ spec:
                 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.002' \
                 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GCTR::*,0.002' \
                 '-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::*,0.002' \
+                -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=10000 \
+                -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=4000 \
+                -XX:Tier4CompileThreshold=90000 -XX:Tier4BackEdgeThreshold=200000 \
                 -XX:+UseTransparentHugePages -XX:NewSize=192m -Xlog:disable -XX:+DisplayVMOutputToStderr \
                 -cp '/perf/*:/opt/kafka/libs/*' scripts.PerfTest "$@" \
                 --start-at "$start" --hdr-log /tmp/perf.hlog 2>&1 &

@@ -66,23 +66,38 @@ apply_alias() {
 
 # The JVM opens every jar of the class path at its start. JarLists.java generates the list of those that are needed.
 remove_unneeded_jars() {
-  local script='' artifacts='' jar='' directory='' kept='' index=$((${#kl_command[@]} - 2))
+  local lists='' artifacts='' jar='' artifact='' kept='' index=$((${#kl_command[@]} - 2))
   # On Windows, a class path has another form, and stays whole.
   [[ ${kl_command[index - 1]} == -classpath && ${kl_command[index]} == /* ]] || return 0
-  while read -r script artifacts; do
-    [[ scripts.$script != "$kl_main_class" ]] || break
-  done 2> /dev/null < "$kl_repo/$kl_jar_lists"
-  [[ -n $script ]] || return 0
+
+  IFS= read -r -d '' lists 2> /dev/null < "$kl_repo/$kl_jar_lists"
+  local own_line=$'\n'"${kl_main_class#scripts.}( [^"$'\n'"]*)"
+  [[ $lists =~ $own_line ]] || return 0
+  artifacts="${BASH_REMATCH[1]} "
+  lists_declared_libraries "$artifacts" || return 0
 
   # The build's own jar comes first. In a Maven repository, a jar's path ends with ARTIFACT/VERSION/FILE.
-  local IFS=:
-  set -f
-  for jar in ${kl_command[index]}; do
-    directory=${jar%/*/*}
-    [[ -n $kept && "$artifacts " != *" ${directory##*/} "* ]] || kept+=${kept:+:}$jar
+  local jars=()
+  IFS=: read -r -a jars <<< "${kl_command[index]}"
+  for jar in "${jars[@]}"; do
+    artifact=${jar%/*/*}
+    artifact=${artifact##*/}
+    if [[ -z $kept || $artifacts == *" $artifact "* ]]; then
+      kept+=${kept:+:}$jar
+    elif [[ $lists != *" $artifact"[[:space:]]* ]]; then
+      # The user has added a library, which may need any of the others.
+      return 0
+    fi
   done
-  set +f
   kl_command[index]=$kept
+}
+
+# Fails if the user has given the script a //DEPS line whose artifact isn't among the words of $1.
+lists_declared_libraries() {
+  local line='' library='^//DEPS +[^:]+:([^:]+)'
+  while IFS= read -r line && [[ $line != package* ]]; do
+    [[ ! $line =~ $library || $1 == *" ${BASH_REMATCH[1]} "* ]] || return 1
+  done < "$kl_repo/scripts/${kl_main_class#scripts.}.java"
 }
 
 # Reads the list of strings named $1 from the command's alias into kl_list. The strings can't contain " or ].

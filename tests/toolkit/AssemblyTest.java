@@ -79,7 +79,7 @@ class AssemblyTest {
         String script = read(SCRIPT);
         assertTrue(script.contains("\n//DEPS org.example:words:1.0\n"), script);
         assertTrue(script.contains("+DisplayVMOutputToStderr\n"), script);
-        assertTrue(script.contains("${kraft-lab-name:greet}.list\"\n//DESCRIPTION Greets\n"), script);
+        assertTrue(script.contains("${kraft-lab-name:greet}.aot.list\"\n//DESCRIPTION Greets\n"), script);
         assertTrue(script.contains("/** Builds the greeting. */") && !script.contains("Goodbye"), script);
         assertTrue(script.lines().allMatch(line -> line.length() <= 120), script);
         format("--check").exits(Cli.OK);

@@ -183,13 +183,25 @@ class SharedBuildTest extends LauncherFixture {
                 """.formatted(script));
         }
         Path lists = Files.createDirectories(clone.resolve("scripts/sources"));
-        Files.writeString(lists.resolve("jars.txt"), "SecondToo 1 picocli\nSecond 2 picocli-extra slf4j-api\n");
+        Files.writeString(lists.resolve("jars.txt"), "#\nSecondToo 1 picocli\nSecond 2 picocli-extra slf4j-api\n");
 
         Ended listed = run(Map.of(), "", clone + "/jbang", "second");
         Ended unlisted = run(Map.of(), "", clone + "/jbang", "first");
 
         assertEquals("LibraryCommands.jar:slf4j-api-2.0.20.jar", listed.out(), listed.err());
         assertEquals("LibraryCommands.jar:picocli-4.7.7.jar:slf4j-api-2.0.20.jar", unlisted.out(), unlisted.err());
+
+        // A user's edit can add a library that another script has, or one that no script has.
+        Path script = clone.resolve("scripts/Second.java");
+        String text = Files.readString(script);
+        Files.writeString(script, "//DEPS info.picocli:picocli:4.7.7\n" + text);
+        assertEquals(
+                unlisted.out(), run(Map.of(), "", clone + "/jbang", "second").out());
+
+        Files.writeString(script, text);
+        Files.writeString(lists.resolve("jars.txt"), "#\nSecond 2 slf4j-api\n");
+        assertEquals(
+                unlisted.out(), run(Map.of(), "", clone + "/jbang", "second").out());
     }
 
     /** A cache takes up to about 40 MB, and those of a clone must stay below 500 MB. */

@@ -121,7 +121,7 @@ public final class Invocation {
         return file.startsWith("compose/") ? "KRAFT_LAB_CLONE/" + file : file + " in kraft-lab's repository";
     }
 
-    /** Every alias sets the property, so a script without it was started by the name of its file. */
+    /** Each alias of the six scripts sets the property, so a script without it was started by the name of its file. */
     private static boolean isCopy(String name) {
         String file = STANDALONE_FILES.getOrDefault(name, "?.java").split("\\.")[0];
         return System.getProperty("kraft-lab-name") == null && isTyped("scripts." + file);

@@ -25,9 +25,11 @@ public final class StartCache {
                 list.mkdir();
             }
         } else if (!(isTypical && list.isFile() && createInBackground(path)) && cache.isAbsolute()) {
-            // This lets the next run list its classes.
+            // This lets the next run list its classes. A cache that has appeared during this run may be usable.
             list.delete();
-            cache.delete();
+            if (cache.lastModified() < ManagementFactory.getRuntimeMXBean().getStartTime()) {
+                cache.delete();
+            }
             cache.getParentFile().mkdirs();
         }
     }

@@ -11,6 +11,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -184,6 +186,16 @@ class StartCacheTest {
 
     private List<String> filesBesideCache() {
         return Stream.of(cache.getParent().toFile().list()).sorted().toList();
+    }
+
+    @Test
+    void aCacheThatAnotherRunHasCreatedMeanwhileStays() throws Exception {
+        Files.createDirectories(list);
+        Files.setLastModifiedTime(
+                Files.createFile(cache), FileTime.from(Instant.now().plusSeconds(3600)));
+
+        assertFalse(run());
+        assertEquals(List.of("find-controller.aot"), filesBesideCache());
     }
 
     /** The user's cache from 0.9.0 may be one with which no JVM starts. */

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/perftest, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 434e7297
+// The formatter notices an edit by this checksum: f536b288
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
@@ -3344,7 +3344,7 @@ public class PerfTest implements Callable<Integer> {
      */
     public static final class ClientFile {
         /** This property lists the names that aren't mistakes, however much they resemble Kafka's. */
-        static final String UNCHECKED = "kraft-lab.unchecked";
+        public static final String UNCHECKED = "kraft-lab.unchecked";
 
         /** @param line matches the start of a line that reveals the format */
         private record Format(String name, String line) {}
@@ -3457,7 +3457,7 @@ public class PerfTest implements Callable<Integer> {
                     || ConsumerConfig.configNames().contains(name);
         }
 
-        static List<String> uncheckedNames(Properties properties) {
+        public static List<String> uncheckedNames(Properties properties) {
             return List.of(properties.getProperty(UNCHECKED, "").split("[,\\s]+"));
         }
 
@@ -5872,7 +5872,7 @@ public class PerfTest implements Callable<Integer> {
             this.connection = connection;
 
             // No option needs picocli's converters for these types, which it would load by reflection.
-            System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+            System.setProperty("picocli.converters.excludes", "java\\.sql\\..*");
             commandLine = new CommandLine(command)
                     .registerConverter(Duration.class, InputParser::parseDuration)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -7203,6 +7203,9 @@ public class PerfTest implements Callable<Integer> {
 
         private static final String UNSUPPORTED = "the file's encoding isn't supported. Save the file as UTF-8";
 
+        private static final String MALFORMED_ESCAPE =
+                "(?s)(?!\\s*[#!]).*(?<!\\\\)(\\\\\\\\)*\\\\u(?!\\p{XDigit}{4}).*";
+
         private static final int MAX_FILE_BYTES = 4 << 20;
 
         /** Reads a file of settings or arguments. A far larger file is a mistake, which must not exhaust the heap. */
@@ -7225,7 +7228,17 @@ public class PerfTest implements Callable<Integer> {
             Optional<String> unicode = decodeUnicode(bytes);
             String text = unicode.orElse(new String(bytes, ISO_8859_1));
             Properties properties = new Properties();
-            properties.load(new StringReader(text));
+            try {
+                properties.load(new StringReader(text));
+            } catch (IllegalArgumentException e) {
+                long line = 1
+                        + text.lines()
+                                .takeWhile(each -> !each.matches(MALFORMED_ESCAPE))
+                                .count();
+                throw new IOException(
+                        "in line " + line + ", a backslash before a 'u' begins a Unicode escape. In a path,"
+                                + " double each backslash, or use slashes");
+            }
 
             // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
             boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);

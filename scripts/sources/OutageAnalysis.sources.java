@@ -2,11 +2,13 @@
 //SOURCES Outage.sources.java
 //SOURCES ../lib/analysis/events/Doubt.java
 //SOURCES ../lib/analysis/events/EventParser.java
+//SOURCES ../lib/analysis/events/FailedSends.java
 //SOURCES ../lib/analysis/events/LineOrder.java
 //SOURCES ../lib/analysis/events/OlderEvents.java
 //SOURCES ../lib/analysis/events/RecordedSends.java
 //SOURCES ../lib/analysis/events/RunEvent.java
 //SOURCES ../lib/analysis/events/RunEvidence.java
+//SOURCES ../lib/analysis/outage/AbandonedRecords.java
 //SOURCES ../lib/analysis/outage/Division.java
 //SOURCES ../lib/analysis/outage/Elections.java
 //SOURCES ../lib/analysis/outage/Failover.java

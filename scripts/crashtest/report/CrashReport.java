@@ -30,6 +30,7 @@ public final class CrashReport extends RunReport {
             return;
         }
 
-        printTerminalSummary("\n" + new ResultScreen(result, width).text(folder.file("report.html"), end.text()));
+        String screen = new ResultScreen(result, width).text(folder.file("report.html"), end.text());
+        printTerminalSummary("\n" + (tryPage() ? screen : screen.replaceFirst("(?m)^Report: .*\n", "")));
     }
 }

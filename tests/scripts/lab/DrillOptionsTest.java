@@ -25,7 +25,8 @@ class DrillOptionsTest {
         --producer-command true --producer-config FILE | ''                    | only to the built-in producer
         --consumer-command true --consumer-config FILE | ''                    | only to the built-in consumers
         --runtime docker --broker-config FILE          | ''                    | only with embedded nodes
-        --scenario failover --broker-config FILE       | min.insync.replicas=3 | min.insync.replicas=3 would stop
+        --runtime docker --controller-config FILE      | ''                    | only with embedded nodes
+        --scenario failover --broker-config FILE       | controller.quorum.voters=1@a:1 | fewer than three voters
         --scenario failover --producer-config FILE     | acks=0                | remove acks=0
         """)
     void aRefusedRunLeavesNoDirectory(String options, String line, String cause) throws IOException {

@@ -105,6 +105,8 @@ class FailoverDrillTest {
             assertEquals("2000", ((Map<?, ?>) setup.get("brokerSettings")).get("broker.session.timeout.ms"));
             assertEquals("600000", ((Map<?, ?>) setup.get("consumerSettings")).get("auto.commit.interval.ms"));
             assertEquals(List.of(), eventsOf(lab, "commit"), "The members must not wait for commits of their own.");
+            assertTrue(printed.contains("A new connection to the node now hangs"), printed);
+            assertEquals(1, eventsOf(lab, "group-settled").size());
             assertFalse(Files.exists(lab.out().resolve("load-ledger.jsonl")));
         }
     }
@@ -114,7 +116,14 @@ class FailoverDrillTest {
     void theExampleSurvivesAllNineFaults() throws Exception {
         FinishedLab lab = drill("failover", "stall=20s", Map.of());
 
-        lab.run().exits(Cli.OK);
+        String printed = lab.run().exits(Cli.OK).out();
+        assertEquals(
+                9,
+                printed.lines()
+                        .filter(line -> line.matches("Fault \\d of 9: .*"))
+                        .count(),
+                printed);
+        assertTrue(printed.lines().count() <= 36, printed);
         assertEquals(
                 Collections.nCopies(3, List.of("stop", "kill", "pause")).stream()
                         .flatMap(List::stream)
@@ -128,6 +137,31 @@ class FailoverDrillTest {
                         .results()
                         .count());
         assertTrue(Files.readString(lab.out().resolve("report.html")).contains("Pause the active controller"));
+    }
+
+    @Tag("nightly")
+    @Test
+    void twoReplicasFailWithoutWaitingForTheNodeAndTheAdviceHelps() throws Exception {
+        String scenario = scenario("stop leader:critical_data-0 as victim; await writes; start victim; await in-sync");
+        FinishedLab lab = drill(scenario, "stall=10s", Map.of("broker", "default.replication.factor=2"));
+
+        String printed = lab.run().exits(Cli.MISSED).out();
+        assertTrue(printed.contains("With default.replication.factor=2, min.insync.replicas=2, the loss"), printed);
+        assertTrue(printed.strip().lines().toList().getLast().startsWith("FAIL: "), printed);
+
+        drill(scenario, "stall=10s", Map.of("broker", "default.replication.factor=3"))
+                .run()
+                .exits(Cli.OK);
+    }
+
+    @Tag("nightly")
+    @Test
+    void aSessionTimeoutInTheBrokersOwnFileHasNoEffect() throws Exception {
+        FinishedLab lab =
+                drill(scenario("kill leader:critical_data-0"), "stall=6s", Map.of("broker", "process.roles=broker"));
+
+        String printed = lab.run().exits(Cli.MISSED).out();
+        assertTrue(printed.contains("broker.session.timeout.ms=9000. Only controllers apply it"), printed);
     }
 
     /** The example's files, or the last column, have the shorter value that the advice calls for. */

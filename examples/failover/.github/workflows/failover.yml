@@ -21,6 +21,8 @@ jobs:
           repository: ${{ vars.KRAFT_LAB_REPOSITORY }}
           ref: ${{ vars.KRAFT_LAB_REF }}
           path: kraft-lab
+          # If that copy is private, store a token that can read it in this secret.
+          token: ${{ secrets.KRAFT_LAB_TOKEN || github.token }}
       - uses: actions/setup-java@v6
         with:
           distribution: temurin

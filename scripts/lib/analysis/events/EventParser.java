@@ -72,6 +72,7 @@ final class EventParser {
                         event.text("member", ""),
                         event.text("state", ""),
                         GroupEvent.of(event));
+            case "group-settled" -> new RunEvent.Settled(at, event.text("group"));
             case "commit-refused" -> new RunEvent.RefusedCommit(at);
             case "experiment" -> experiment(event);
             case "topic-settings" -> new RunEvent.TopicSettings(settings(event, "settings"));
@@ -134,6 +135,7 @@ final class EventParser {
         return new RunEvent.SendError(
                 at,
                 hasSend ? Optional.of(send(event, at)) : Optional.empty(),
+                event.whole("seq", 0),
                 error + " (" + event.text("outcome", null) + ")");
     }
 
@@ -181,9 +183,19 @@ final class EventParser {
                 at - Math.round(numberOr(event, "ms", derivedSeconds * 1e3) * 1e3),
                 at,
                 records,
+                event.whole("failed", 0),
                 latency,
                 isTrue(event, "recordsStalls"),
                 event.denies("steady"));
+    }
+
+    /** The settings of dedicated controllers get the prefix that --broker-property has for them. */
+    private static Map<String, String> nodeSettings(Event event) {
+        Map<String, String> settings = new TreeMap<>(settings(event, "brokerSettings"));
+        if (event.has("controllerSettings")) {
+            settings(event, "controllerSettings").forEach((name, value) -> settings.put("controller:" + name, value));
+        }
+        return settings;
     }
 
     private static RunEvent.Look look(Event event, long at) {
@@ -267,7 +279,7 @@ final class EventParser {
                 event.text("run", ""),
                 dedicated > 0 ? dedicated : nodes,
                 event.scalars(),
-                settings(event, "brokerSettings"),
+                nodeSettings(event),
                 clients);
     }
 

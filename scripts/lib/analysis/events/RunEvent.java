@@ -20,7 +20,10 @@ public sealed interface RunEvent {
     record Ack(Send send, long records, long seq, long offset) implements RunEvent {}
 
     /** @param send empty if an earlier release didn't record the partition */
-    record SendError(long at, Optional<Send> send, String description) implements RunEvent {}
+    record SendError(long at, Optional<Send> send, long seq, String description) implements RunEvent {}
+
+    /** @param error empty if the writer reports only the number of records */
+    record GivenUp(long at, long records, String error) {}
 
     record Producer(long at, String name, boolean isStart, String acks) implements RunEvent {}
 
@@ -50,7 +53,14 @@ public sealed interface RunEvent {
 
     /** @param from equals the end if an earlier release wrote the interval, and it has no records */
     record LoadWindow(
-            String run, long from, long to, double records, Latency latency, boolean recordsStalls, boolean isWarmup)
+            String run,
+            long from,
+            long to,
+            double records,
+            long failed,
+            Latency latency,
+            boolean recordsStalls,
+            boolean isWarmup)
             implements RunEvent {}
 
     /** The values are in milliseconds. */
@@ -113,6 +123,9 @@ public sealed interface RunEvent {
 
     /** @param change empty if the event doesn't affect the group's history, as when a member is paused */
     record Group(long at, String group, String member, String state, Optional<GroupEvent> change) implements RunEvent {}
+
+    /** The start of the group is over, and its stalls count from now on. */
+    record Settled(long at, String group) implements RunEvent {}
 
     record RefusedCommit(long at) implements RunEvent {}
 

@@ -62,12 +62,16 @@ public final class RunEvidence {
     /** Maps the time of each fault to the time of its event, by which its command had confirmed it. */
     public final Map<Long, Long> reportTimes = new HashMap<>();
 
+    /** The time from which the stalls of a group count, if the lab has waited for the end of its start. */
+    public final Map<String, Long> settled = new HashMap<>();
+
     public final Set<String> labRuns = new HashSet<>();
     public final Set<String> clusterIds = new TreeSet<>();
 
     private final Map<RunEvent.Writer, NavigableMap<Long, Coverage>> coverages = new HashMap<>();
     private final Set<Stall> stalls = new LinkedHashSet<>();
     private final Set<RunEvent.Sighting> sightings = new LinkedHashSet<>();
+    private final FailedSends failedSends = new FailedSends();
     private final OlderEvents older = new OlderEvents();
     private final LineOrder order = new LineOrder();
     private final Set<Doubt> doubts = EnumSet.noneOf(Doubt.class);
@@ -123,6 +127,7 @@ public final class RunEvidence {
         event.clusterId().ifPresent(clusterIds::add);
 
         boolean isOlder = older.add(parsed);
+        failedSends.add(parsed);
         hasClientFaults |= isClientFault(parsed);
         switch (parsed) {
             case RunEvent.Ack ack
@@ -139,6 +144,7 @@ public final class RunEvidence {
             case RunEvent.Group member
             when keepsGroups ->
                 member.change().ifPresent(groups.computeIfAbsent(member.group(), _ -> new LinkedHashSet<>())::add);
+            case RunEvent.Settled(long at, String group) -> settled.merge(group, at, Math::min);
             case RunEvent.Experiment experiment -> {
                 labRuns.add(experiment.run());
                 voters = experiment.voters() > 0 ? experiment.voters() : voters;
@@ -163,6 +169,10 @@ public final class RunEvidence {
     /** In a pipeline, a killed member may only mark the end, and nothing waits for the clients to recover. */
     public boolean hasLabsClientFaults() {
         return hasClientFaults && !labRuns.isEmpty();
+    }
+
+    public Collection<RunEvent.GivenUp> givenUp() {
+        return failedSends.all();
     }
 
     private static Written later(Written one, Written other) {

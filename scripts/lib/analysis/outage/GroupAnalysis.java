@@ -43,6 +43,7 @@ final class GroupAnalysis {
         this.group = group;
         this.replication = replication;
 
+        history.measureFrom(evidence.settled.getOrDefault(group, 0L));
         Collection<GroupEvent> events = evidence.groups.get(group);
         List<GroupHistory.Wait> waits = events.stream()
                 .sorted(Comparator.comparingLong(GroupEvent::timeMicros)

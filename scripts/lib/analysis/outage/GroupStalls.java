@@ -36,6 +36,7 @@ final class GroupStalls {
     private final Map<Long, GroupEvent.Processed> byTime = new HashMap<>();
     private final NavigableSet<Long> starts = new TreeSet<>();
     private final long begin;
+    private final long settled;
 
     /** @param end when the group stopped, or when it or a writer was last heard of */
     GroupStalls(
@@ -44,7 +45,8 @@ final class GroupStalls {
             Writes writes,
             Map<TopicPartition, RunEvidence.Written> written,
             long end) {
-        begin = history.fullyAssignedMicros();
+        settled = history.settledMicros();
+        begin = Math.max(history.fullyAssignedMicros(), settled);
         waits.stream().limit(1).forEach(first -> starts.add(first.fromMicros()));
         history.unassignedPeriods().stream()
                 .filter(GroupHistory.UnassignedPeriod::isStartup)
@@ -85,7 +87,7 @@ final class GroupStalls {
                 .add(new Wait(wait.fromMicros(), wait.toMicros(), true));
         all.progress.add(wait.toMicros(), end.untilMicros());
         byTime.put(wait.toMicros(), end);
-        if (end.sentMicros() >= starts.floor(end.timeMicros())) {
+        if (end.sentMicros() >= Math.max(settled, starts.floor(end.timeMicros()))) {
             slowestRecord = Math.max(slowestRecord, end.timeMicros() - end.sentMicros());
         }
 

@@ -4,6 +4,7 @@ import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
 
 import java.io.File;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.Doubt;
+import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.core.events.Event;
@@ -30,6 +32,7 @@ public final class OutageAnalysis {
 
     private final List<GroupAnalysis> groups;
     private final boolean hasClientFaults;
+    private final Collection<RunEvent.GivenUp> givenUp;
     private final Set<Doubt> doubts = EnumSet.noneOf(Doubt.class);
 
     public OutageAnalysis(RunEvidence evidence) {
@@ -43,6 +46,7 @@ public final class OutageAnalysis {
         }
 
         writes = new Writes(facts);
+        givenUp = evidence.givenUp();
         hasClientFaults = evidence.hasLabsClientFaults() && !writes.writers.isEmpty();
         var elections = new Elections(evidence, sightings, faults);
         var replication = new Replication(timeline, faults, sightings, elections, writes);
@@ -100,7 +104,8 @@ public final class OutageAnalysis {
                 betweenFaults,
                 slowestRecord(outages, betweenFaults),
                 doubts,
-                hasClientFaults);
+                hasClientFaults,
+                new AbandonedRecords(givenUp, outages));
     }
 
     private List<Outage> outages(List<OutageBuilder> builders, List<Gap> unattributed, long unexplainedMicros) {

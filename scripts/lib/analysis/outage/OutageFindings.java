@@ -27,7 +27,8 @@ public record OutageFindings(
         Range betweenFaults,
         Range slowestRecord,
         Set<Doubt> doubts,
-        boolean hasClientFaults) {
+        boolean hasClientFaults,
+        AbandonedRecords abandoned) {
     /** How many gaps without a fault are an event each. */
     private static final int MOST_WAITS = 100;
 

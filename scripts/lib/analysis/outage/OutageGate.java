@@ -3,18 +3,26 @@ package scripts.lib.analysis.outage;
 import static scripts.lib.faults.timeline.FaultTimeline.NEVER;
 
 import java.util.*;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.analysis.events.RunEvent.GivenUp;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Messages;
 
 /**
  * Compares the figures with the SLOs. An objective is met if the highest value that the evidence allows is within the
- * limit, and missed if the lowest one isn't.
+ * limit, and missed if the lowest one isn't. A record that its producer gives up on waits forever, so it misses every
+ * objective about the time of a write.
  */
 public final class OutageGate {
+    private static final Set<Figure> OF_WRITES =
+            EnumSet.of(Figure.STALL, Figure.FIRST_WRITABLE, Figure.ALL_WRITABLE, Figure.SLOWEST_RECORD);
+
     private final OutageObjective objective;
+    private final AbandonedRecords abandoned;
     private final Messages words;
 
     /** Says whose stall a finding is about. The other figures don't distinguish the clients. */
@@ -31,6 +39,7 @@ public final class OutageGate {
 
     /**
      * @param subject names the fault, and is the same in every run of a pipeline
+     * @param givenUp the records that the producer gave up on, if they miss this objective
      * @param parts the findings for each client, of which this one is the worst
      */
     public record Finding(
@@ -41,17 +50,28 @@ public final class OutageGate {
             Range range,
             Result result,
             String text,
+            List<GivenUp> givenUp,
             List<Finding> parts) {
+        public long givenUpCount() {
+            return AbandonedRecords.count(givenUp);
+        }
+
+        /** Returns true if a measured time exceeds the limit, whatever became of the records. */
+        public boolean isTooSlow() {
+            return range.against(objective.limit().toNanos() / 1000) == Result.FAIL;
+        }
+
         public List<Finding> byClient() {
             return parts.isEmpty() ? List.of(this) : parts;
         }
 
         private Finding with(List<Finding> ofClients) {
-            return new Finding(objective, subject, outage, client, range, result, text, ofClients);
+            return new Finding(objective, subject, outage, client, range, result, text, givenUp, ofClients);
         }
     }
 
-    private OutageGate(OutageObjective objective, Messages words) {
+    private OutageGate(OutageObjective objective, AbandonedRecords abandoned, Messages words) {
+        this.abandoned = abandoned;
         this.objective = objective;
         this.words = words;
     }
@@ -62,7 +82,7 @@ public final class OutageGate {
 
     public static List<Finding> judge(OutageFindings findings, List<OutageObjective> objectives, Messages words) {
         return objectives.stream()
-                .flatMap(objective -> new OutageGate(objective, words).judge(findings).stream())
+                .flatMap(objective -> new OutageGate(objective, findings.abandoned(), words).judge(findings).stream())
                 .toList();
     }
 
@@ -128,7 +148,23 @@ public final class OutageGate {
             case INCOMPLETE ->
                 words.text("gate.unknown", objective.text(), subject, describe(range) + words.text(range.lack().key));
         };
-        return new Finding(objective, subject, outage, client, range, result, text, List.of());
+
+        List<GivenUp> givenUp = client == Client.CONSUMERS ? List.of() : givenUpIn(outage);
+        if (!givenUp.isEmpty()) {
+            long count = AbandonedRecords.count(givenUp);
+            text = result == Result.FAIL
+                    ? text + " " + words.text("gate.also-given-up", count)
+                    : words.text("gate.given-up", objective.text(), subject, count);
+            result = Result.FAIL;
+        }
+        return new Finding(objective, subject, outage, client, range, result, text, givenUp, List.of());
+    }
+
+    private List<GivenUp> givenUpIn(Optional<Outage> outage) {
+        if (objective.figure() == Figure.SLOWEST_RECORD) {
+            return List.copyOf(abandoned.all());
+        }
+        return OF_WRITES.contains(objective.figure()) ? abandoned.of(outage) : List.of();
     }
 
     /** Names the group with the longest stall, if that exceeds the given time. */
@@ -160,6 +196,7 @@ public final class OutageGate {
                 Range.upTo(NEVER, Range.Lack.WHOLE_EVENTS),
                 Result.INCOMPLETE,
                 words.text("gate.unknown", objective.text(), subject, reason),
+                List.of(),
                 List.of());
     }
 

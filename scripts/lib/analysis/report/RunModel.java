@@ -197,7 +197,11 @@ final class RunModel {
             case RunEvent.Busy(double ms) -> busyMs += ms;
             case RunEvent.Other(Event other) ->
                 ResultReader.read(other).ifPresentOrElse(result -> addResult(result, other), () -> unknown(other));
-            case RunEvent.Producer _, RunEvent.Unchecked _, RunEvent.VoterBack _, RunEvent.Ignored _ -> {}
+            case RunEvent.Producer _,
+                    RunEvent.Unchecked _,
+                    RunEvent.VoterBack _,
+                    RunEvent.Settled _,
+                    RunEvent.Ignored _ -> {}
         }
 
         powerCuts.accept(event);

@@ -125,6 +125,7 @@ public final class GroupHistory {
     /** Set when the last partition gets its first owner. Older records count as waiting only from then on. */
     private long fullyAssignedMicros = UNSET;
 
+    private long settledMicros;
     private Long stopMicros;
 
     public GroupHistory() {
@@ -134,6 +135,15 @@ public final class GroupHistory {
     /** @param expectedPartitions the number of partitions, or 0 if it isn't known in advance */
     public GroupHistory(int expectedPartitions) {
         this.expectedPartitions = expectedPartitions;
+    }
+
+    /** Makes no record count as waiting before this time. Call this before the first event. */
+    public synchronized void measureFrom(long micros) {
+        settledMicros = micros;
+    }
+
+    public synchronized long settledMicros() {
+        return settledMicros;
     }
 
     /** Adds an event. If it reports newly processed records, returns their wait, which can have a length of zero. */
@@ -248,7 +258,7 @@ public final class GroupHistory {
             fullyAssignedMicros = processed.timeMicros();
         }
 
-        long groupReadyMicros = Math.max(progress.processedUntilMicros, fullyAssignedMicros);
+        long groupReadyMicros = Math.max(progress.processedUntilMicros, Math.max(fullyAssignedMicros, settledMicros));
         long waitingSinceMicros = Math.max(processed.sentMicros(), groupReadyMicros);
         Wait wait = new Wait(
                 Math.min(processed.timeMicros(), waitingSinceMicros), progress.processedUntilMicros, processed);

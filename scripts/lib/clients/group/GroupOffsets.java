@@ -103,13 +103,16 @@ public final class GroupOffsets {
 
     /** Returns true if the coordinator knows this many members, and waits for some of them to rejoin. */
     boolean isAwaitingRejoin(int members) throws InterruptedException {
+        return isIn(GroupState.PREPARING_REBALANCE, members);
+    }
+
+    boolean isIn(GroupState state, int members) throws InterruptedException {
         try {
             ConsumerGroupDescription description = admin.describeConsumerGroups(List.of(group))
                     .describedGroups()
                     .get(group)
                     .get();
-            return description.groupState() == GroupState.PREPARING_REBALANCE
-                    && description.members().size() >= members;
+            return description.groupState() == state && description.members().size() >= members;
         } catch (ExecutionException e) {
             return false;
         }

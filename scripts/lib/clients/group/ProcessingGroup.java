@@ -7,6 +7,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.utils.Utils;
@@ -113,6 +114,13 @@ public final class ProcessingGroup {
     /** Returns whether every partition has an owner, and every member a partition as far as there are enough. */
     public boolean isShared() {
         return history != null && history.isBalanced(options.members);
+    }
+
+    /**
+     * Returns true if no partition is about to change hands. With the consumer protocol, they do so in several steps.
+     */
+    public boolean isStable() throws InterruptedException {
+        return isShared() && offsets.isIn(GroupState.STABLE, options.members);
     }
 
     /**

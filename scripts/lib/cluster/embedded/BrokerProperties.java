@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
@@ -21,6 +22,11 @@ import scripts.lib.core.os.OwnFiles;
  * node that starts later gets the same ones.
  */
 public final class BrokerProperties {
+    /** A name with this prefix applies only to the nodes that have the role. */
+    public static final String BROKER = "broker:";
+
+    public static final String CONTROLLER = "controller:";
+
     private static final String FILE_NAME = "broker-overrides.properties";
 
     /** kraft-lab finds and deletes the nodes through these settings. */
@@ -33,7 +39,8 @@ public final class BrokerProperties {
 
     /** Throws {@link Cli.Exit} if a setting can't be changed. */
     public void validate() {
-        for (String key : values.keySet()) {
+        for (String name : values.keySet()) {
+            String key = name.replaceFirst("^(" + BROKER + "|" + CONTROLLER + ")", "");
             Cli.require(
                     key.matches("[\\w.-]+"),
                     "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
@@ -85,8 +92,34 @@ public final class BrokerProperties {
         return text.matches("(?i)true|false") ? text.toLowerCase(Locale.ROOT) : text;
     }
 
-    /** Returns the lines that end each node's server.properties. */
-    static String storedText(Path dataDir) throws IOException {
+    /** Returns the settings of a node with this role, without their prefixes. Those of the role take precedence. */
+    public static Map<String, String> withRole(String role, Map<String, String> settings) {
+        Map<String, String> own = new LinkedHashMap<>(settings);
+        own.keySet().removeIf(name -> name.contains(":"));
+        settings.forEach((name, value) -> {
+            if (name.startsWith(role)) {
+                own.put(name.substring(role.length()), value);
+            }
+        });
+        return own;
+    }
+
+    /** Returns the lines that end a node's server.properties. */
+    static String textFor(NodeSpec node, Path dataDir) throws IOException {
+        Properties stored = new Properties();
+        stored.load(new StringReader(storedText(dataDir)));
+        Map<String, String> settings = Utils.propsToStringMap(stored);
+
+        Properties own = new Properties();
+        own.putAll(withRole(node.isBroker() ? BROKER : CONTROLLER, settings));
+        if (node.isBroker() && node.isController()) {
+            settings.keySet().removeIf(name -> !name.startsWith(CONTROLLER));
+            own.putAll(withRole(CONTROLLER, settings));
+        }
+        return own.isEmpty() ? "" : OwnFiles.text(own);
+    }
+
+    private static String storedText(Path dataDir) throws IOException {
         Path file = dataDir.resolve(FILE_NAME);
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.readString(file) : "";
     }

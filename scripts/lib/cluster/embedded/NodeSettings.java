@@ -142,7 +142,7 @@ record NodeSettings(
         }
 
         // If a setting appears twice, the later value applies.
-        return text + BrokerProperties.storedText(cluster.dataDir);
+        return text + BrokerProperties.textFor(spec, cluster.dataDir);
     }
 
     /** Returns true if the node was last started with batched replication. */

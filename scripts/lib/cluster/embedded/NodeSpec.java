@@ -90,7 +90,7 @@ public record NodeSpec(int id, Role role, int firstPort, String rack, String dir
     }
 
     /** Returns the ports on which it listens, that of its clients first. */
-    List<Integer> ports() {
+    public List<Integer> ports() {
         List<Integer> ports = new ArrayList<>();
         if (isBroker()) ports.add(firstPort);
         if (isController()) ports.add(controllerPort());

@@ -16,7 +16,7 @@ import scripts.lib.core.util.TextDecoder;
  */
 public final class ClientFile {
     /** This property lists the names that aren't mistakes, however much they resemble Kafka's. */
-    static final String UNCHECKED = "kraft-lab.unchecked";
+    public static final String UNCHECKED = "kraft-lab.unchecked";
 
     /** @param line matches the start of a line that reveals the format */
     private record Format(String name, String line) {}
@@ -138,7 +138,7 @@ public final class ClientFile {
                 || ConsumerConfig.configNames().contains(name);
     }
 
-    static List<String> uncheckedNames(Properties properties) {
+    public static List<String> uncheckedNames(Properties properties) {
         return List.of(properties.getProperty(UNCHECKED, "").split("[,\\s]+"));
     }
 

@@ -39,7 +39,7 @@ public final class Runner {
         this.connection = connection;
 
         // No option needs picocli's converters for these types, which it would load by reflection.
-        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        System.setProperty("picocli.converters.excludes", "java\\.sql\\..*");
         commandLine = new CommandLine(command)
                 .registerConverter(Duration.class, InputParser::parseDuration)
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -149,7 +149,11 @@ public record PartitionReplicas(
         if (inSync == 0) {
             return PartitionState.NO_LEADER;
         }
-        return inSync < minIsr ? PartitionState.UNDER_MIN_ISR : PartitionState.HEALTHY;
+
+        // Once the quorum is lost, no ISR can shrink, so a write waits for every replica in it.
+        boolean losesQuorum = cluster.controller() != ImpactModel.NONE && !cluster.hasQuorum();
+        int needed = losesQuorum ? Math.max(minIsr, isr.size()) : minIsr;
+        return inSync < needed ? PartitionState.UNDER_MIN_ISR : PartitionState.HEALTHY;
     }
 
     /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */

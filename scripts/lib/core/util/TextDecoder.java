@@ -22,6 +22,8 @@ public final class TextDecoder {
 
     private static final String UNSUPPORTED = "the file's encoding isn't supported. Save the file as UTF-8";
 
+    private static final String MALFORMED_ESCAPE = "(?s)(?!\\s*[#!]).*(?<!\\\\)(\\\\\\\\)*\\\\u(?!\\p{XDigit}{4}).*";
+
     private static final int MAX_FILE_BYTES = 4 << 20;
 
     private TextDecoder() {}
@@ -46,7 +48,16 @@ public final class TextDecoder {
         Optional<String> unicode = decodeUnicode(bytes);
         String text = unicode.orElse(new String(bytes, ISO_8859_1));
         Properties properties = new Properties();
-        properties.load(new StringReader(text));
+        try {
+            properties.load(new StringReader(text));
+        } catch (IllegalArgumentException e) {
+            long line = 1
+                    + text.lines()
+                            .takeWhile(each -> !each.matches(MALFORMED_ESCAPE))
+                            .count();
+            throw new IOException("in line " + line + ", a backslash before a 'u' begins a Unicode escape. In a path,"
+                    + " double each backslash, or use slashes");
+        }
 
         // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
         boolean isGarbled = unicode.isEmpty() && properties.toString().matches(IMPLAUSIBLE_LATIN_1);

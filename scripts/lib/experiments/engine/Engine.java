@@ -28,6 +28,7 @@ public final class Engine {
                 experiment.scenario(),
                 rig,
                 new ScenarioRun.Context(experiment.workloads(), experiment.defaultWait(), experiment::probedTopic));
+        experiment.limitOfClientWaits().ifPresent(run::limitClientWaits);
         Optional<Exception> stepFailure = play(run);
         if (stepFailure.isEmpty()) {
             stopAndCheck();

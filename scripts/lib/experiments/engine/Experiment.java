@@ -41,6 +41,11 @@ public interface Experiment {
         throw new Cli.Exit(Cli.USAGE, "This command doesn't support the 'probe' step.");
     }
 
+    /** Returns how long to wait for the clients during a fault, if they may be unable to recover before it ends. */
+    default Optional<Duration> limitOfClientWaits() {
+        return Optional.empty();
+    }
+
     default void beforeScenario() throws Exception {}
 
     default void play(ScenarioRun run) throws Exception {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.DoubleFunction;
@@ -82,7 +83,22 @@ public class LabJournal implements Closeable {
     /** The broker settings that differ from Kafka's defaults. The map is empty if they are unknown. */
     public Map<String, String> brokerSettings = Map.of();
 
+    /** The same for dedicated controllers. This is empty if the cluster has none, or if their settings are unknown. */
+    public Optional<Map<String, String>> controllerSettings = Optional.empty();
+
+    /** The nodes' settings that come from the user, and not from the lab. */
+    public Map<String, String> chosenNodeSettings = Map.of();
+
     public ClientSettings clientSettings = ClientSettings.UNKNOWN;
+
+    /** The replication factor of the run's topics, once they exist. */
+    public OptionalInt topicReplicas = OptionalInt.empty();
+
+    /** Whether a paused node has let attempts to connect hang, as a lost host does. */
+    public boolean hasSilentHost;
+
+    /** Whether the scenario went on although the clients hadn't recovered from a fault. */
+    public boolean hasAbandonedWait;
 
     /** Follows the run's events, so that the checks can explain a loss. */
     public final PowerCuts powerCuts = new PowerCuts();
@@ -167,7 +183,14 @@ public class LabJournal implements Closeable {
     }
 
     private synchronized void print(String text) {
-        if (common.json || isMuted) {
+        if (!isMuted) {
+            announce(text);
+        }
+    }
+
+    /** Prints a line even if the steps are muted. */
+    public synchronized void announce(String text) {
+        if (common.json) {
             return;
         }
 
@@ -238,6 +261,14 @@ public class LabJournal implements Closeable {
 
     public void say(String key, Object... args) {
         line(text(key, args));
+    }
+
+    /** Adds a line that is printed even if the steps are muted. */
+    public void notice(String line) {
+        line(line);
+        if (isMuted) {
+            announce(Cli.printable(line));
+        }
     }
 
     public void line(String line) {

@@ -94,10 +94,7 @@ public abstract class RunReport {
 
     /** Writes the HTML report and the checksums, and names the missing files. Call this after the last event. */
     public void writePage() {
-        attempt("report.html", () -> {
-            account.readNew();
-            folder.writePage(account);
-        });
+        tryPage();
         if (missing.isEmpty()) {
             attempt(ChecksumFile.FILE_NAME, folder::writeSums);
         }
@@ -106,6 +103,16 @@ public abstract class RunReport {
             String why = String.join("; ", new LinkedHashSet<>(missing.values()));
             common.say("%s", journal.text("ended.not-written", String.join(", ", missing.keySet()), folder, why));
         }
+    }
+
+    /** Writes the HTML report with the events so far, and returns false if its path mustn't be printed. */
+    protected boolean tryPage() {
+        missing.remove("report.html");
+        attempt("report.html", () -> {
+            account.readNew();
+            folder.writePage(account);
+        });
+        return !missing.containsKey("report.html");
     }
 
     public boolean hasVerdict() {

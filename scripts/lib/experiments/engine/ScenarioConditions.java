@@ -2,11 +2,19 @@ package scripts.lib.experiments.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.SnapshotHistory;
+import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTask;
@@ -30,6 +38,9 @@ final class ScenarioConditions {
     /** A former leader may have acknowledged writes until this time, which doesn't show that writes have recovered. */
     private long newLeadersNanos = Long.MIN_VALUE;
 
+    /** How long to wait for the clients while a node is down, before the scenario goes on without them. */
+    Optional<Duration> clientLimit = Optional.empty();
+
     ScenarioConditions(Rig rig, FaultSite site, List<Workload> workloads) {
         this.rig = rig;
         this.site = site;
@@ -48,8 +59,8 @@ final class ScenarioConditions {
             case OUT_OF_ISR -> () -> awaitOutOfIsr(since);
             case UNDER_REPLICATED -> () -> awaitUnderReplicated(since);
             case IN_SYNC -> () -> awaitInSync(since);
-            case WRITES -> () -> awaitWrites(since, changedNanos);
-            case CAUGHT_UP -> () -> awaitCaughtUp(since);
+            case WRITES -> () -> awaitClients(() -> awaitWrites(since, changedNanos));
+            case CAUGHT_UP -> () -> awaitClients(() -> awaitCaughtUp(since));
             case LATE_REQUEST -> () -> site.require(RequestFault.Proxied.class).awaitLateRequest();
         };
         task.run();
@@ -132,6 +143,30 @@ final class ScenarioConditions {
         Met met = awaitSnapshot("in-sync", since, watch::isInSync);
         var total = met.snapshot.total();
         journal.waited(met.since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
+    }
+
+    private void awaitClients(FaultTask wait) throws Exception {
+        if (clientLimit.isEmpty() || faults.broken().isEmpty()) {
+            wait.run();
+            return;
+        }
+
+        try (ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("await"))) {
+            Future<?> task = thread.submit(() -> {
+                wait.run();
+                return null;
+            });
+            try {
+                task.get(clientLimit.get().toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                journal.hasAbandonedWait = true;
+                journal.say("seen.not-recovered", LabJournal.seconds(clientLimit.get()));
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof Exception cause ? cause : e;
+            } finally {
+                task.cancel(true);
+            }
+        }
     }
 
     private void awaitWrites(LabJournal.Since since, long changedNanos) throws Exception {

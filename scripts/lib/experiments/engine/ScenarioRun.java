@@ -79,6 +79,10 @@ public final class ScenarioRun implements FaultSite {
         faults.forecast = this::reportForecast;
     }
 
+    void limitClientWaits(Duration limit) {
+        conditions.clientLimit = Optional.of(limit);
+    }
+
     /** Performs every action, and leaves the faults in place that the scenario doesn't revert. */
     public void carryOut() throws Exception {
         expectations.beforeChange();

@@ -46,6 +46,7 @@ public final class SetupReporter {
                 .with("minInSync", isLabCluster ? journal.minInSync(roles) : null)
                 .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
+        journal.controllerSettings.ifPresent(settings -> setup.with("controllerSettings", settings));
         journal.clientSettings.producer().ifPresent(settings -> setup.with("producerSettings", settings));
         journal.clientSettings.consumers().ifPresent(settings -> setup.with("consumerSettings", settings));
         journal.cluster.ifPresent(

@@ -167,7 +167,9 @@ public final class LabChecks {
         if (!warnings.isEmpty()) return journal.text("check.lucky", (reasons + " " + warnings).strip());
         if (!reasons.isEmpty()) return reasons;
         ClusterRoles roles = cluster.roles();
-        return journal.text(roles.replicas() == 1 ? "check.pass-one" : "check.pass", journal.minInSync(roles));
+        return journal.text(
+                journal.topicReplicas.orElse(roles.replicas()) == 1 ? "check.pass-one" : "check.pass",
+                journal.minInSync(roles));
     }
 
     private void checkConsumers(LabConsumers consumers) throws Exception {

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import scripts.lib.clients.group.GroupSettings;
@@ -24,13 +23,5 @@ final class LabClients {
     /** Rejects the settings that the group's protocol has no use for. */
     static void checkGroup(Properties file) {
         new GroupSettings().follow(file, option -> false);
-    }
-
-    static void checkDrillBrokers(Map<String, String> settings) {
-        String minIsr = settings.getOrDefault("min.insync.replicas", "1");
-        Cli.require(
-                !minIsr.strip().matches("[3-9]|[1-9]\\d+"),
-                "The drill's topics have three replicas, so min.insync.replicas=" + minIsr + " would stop all writes"
-                        + " at the first fault. Add --broker-property min.insync.replicas=2.");
     }
 }

@@ -54,6 +54,11 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
     /** A run that tests the user's settings must leave Kafka's default session timeout alone. */
     boolean mayShortenSession = true;
 
+    /** Kafka's default is to commit automatically, whereas the lab's own is to commit after each poll. */
+    boolean hasKafkasCommits;
+
+    boolean settlesFirst;
+
     private UserGroup watched;
     private String failure;
     private Map<TopicPartition, Long> startOffsets = Map.of();
@@ -96,8 +101,16 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         }
     }
 
-    private GroupSettings ownSettings() throws IOException {
+    private Properties file() throws IOException {
         Properties file = shipped.over(cluster.session.client());
+        if (hasKafkasCommits) {
+            file.putIfAbsent(AUTO_COMMIT, "true");
+        }
+        return file;
+    }
+
+    private GroupSettings ownSettings() throws IOException {
+        Properties file = file();
         GroupSettings options = new GroupSettings();
         options.follow(file, "--mode"::equals);
         options.commandProperties = new ArrayList<>(shipped.pairs());
@@ -125,7 +138,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
 
     private void beginOwn() throws Exception {
         GroupSettings options = ownSettings();
-        boolean commitsAutomatically = GroupSettings.enablesAutoCommit(shipped.over(cluster.session.client()));
+        boolean commitsAutomatically = GroupSettings.enablesAutoCommit(file());
         String command = "resilient-consumer --group " + name + " --members " + MEMBERS
                 + (usesProcesses ? " --processes" : "") + " --ledger consumers.jsonl";
         journal.begin(
@@ -142,6 +155,10 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         options.ledgerFile = ledger.toFile();
         group = new BuiltInGroup(cluster, options, journal::record);
         group.start(background);
+        if (settlesFirst) {
+            group.settle();
+            journal.emit("group-settled", "group", name);
+        }
         journal.say(usesProcesses ? "consumers.assigned" : "consumers.assigned-threads", group.partitions());
         journal.end(journal.text(commitsAutomatically ? "consumers.means-auto-commit" : "consumers.means"));
     }

@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.cluster.embedded.BrokerJars;
-import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -40,6 +39,7 @@ public final class LabOptions {
             "--producer-config",
             "--consumer-config",
             "--broker-config",
+            "--controller-config",
             "--wait-duration",
             "--timeout",
             "--bootstrap-server",
@@ -202,7 +202,8 @@ public final class LabOptions {
     }
 
     private void validateDrillOptions(ParseResult commandLine) {
-        for (String option : List.of("--slo", "--producer-config", "--consumer-config", "--broker-config")) {
+        for (String option :
+                List.of("--slo", "--producer-config", "--consumer-config", "--broker-config", "--controller-config")) {
             Cli.require(
                     !mystery.isEnabled || !commandLine.hasMatchedOption(option),
                     "A mystery has its own settings and its own verdict. Remove either --mystery or " + option + ".");
@@ -213,16 +214,20 @@ public final class LabOptions {
         Cli.require(
                 consumerCommand == null || !commandLine.hasMatchedOption("--consumer-config"),
                 "--consumer-config applies only to the built-in consumers. Remove either it or --consumer-command.");
-        Cli.require(
-                runtime == RuntimeKind.EMBEDDED || !commandLine.hasMatchedOption("--broker-config"),
-                "--broker-config works only with embedded nodes. Remove either --broker-config or --runtime.");
+        for (String option : List.of("--broker-config", "--controller-config")) {
+            Cli.require(
+                    runtime == RuntimeKind.EMBEDDED || !commandLine.hasMatchedOption(option),
+                    option + " works only with embedded nodes. Remove either " + option + " or --runtime.");
+        }
     }
 
-    /** Returns the settings of the embedded nodes. */
-    BrokerProperties brokerProperties() {
-        BrokerProperties properties = settings.brokerProperties.properties();
-        shipped.broker.applied().forEach(properties.values::putIfAbsent);
-        return properties;
+    boolean isDrill() {
+        return scenarioName.equals(LabScenario.FAILOVER);
+    }
+
+    /** Returns true if the verdict will speak of the user's own system. Call this once the files have been read. */
+    boolean testsSettings() {
+        return isDrill() || !objectives.isEmpty() || shipped.hasAnyFile();
     }
 
     /** Takes the settings that a scenario declares, unless the command line specifies them. */

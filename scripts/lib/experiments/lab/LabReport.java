@@ -13,6 +13,7 @@ import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.RunReport;
 import scripts.lib.experiments.engine.RunVerdict;
+import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.teaching.notebook.JupyterNotebook;
 import scripts.lib.teaching.notebook.MarkdownNotebook;
 import scripts.lib.teaching.notebook.NotebookPart;
@@ -78,26 +79,29 @@ public final class LabReport extends RunReport {
                                         + "\n")
                         .orElse("")
                 + journal.text("ended.run", folder) + "\n"
-                + journal.text("ended.page", folder.file("report.html")) + "\n"
+                + (tryPage() ? journal.text("ended.page", folder.file("report.html")) + "\n" : "")
                 + printable(lastLine);
         List<String> checks = verdict.headline(journal.words).linesAbove(end.sentence()).stream()
                 .map(Cli::printable)
                 .toList();
         String objectives = verdict.slo.map(slo -> slo.table.text(width) + "\n").orElse("");
+        // The drill's table of objectives covers the same faults as the outages, and its verdict includes the checks.
+        boolean isBrief = verdict.scenarioName.equals(LabScenario.FAILOVER) && verdict.isDecidedBySlo();
         if (isTerminal) {
-            printTerminalSummary("\n" + new LabSummary(journal.words, width, account.incidents()).text(checks)
-                    + objectives + ending);
+            String summary = isBrief ? "" : new LabSummary(journal.words, width, account.incidents()).text(checks);
+            printTerminalSummary("\n" + summary + objectives + ending);
             return;
         }
 
-        String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
-        common.out.printf(Locale.ROOT, "%n%s%n", table);
-        checks.forEach(common.out::println);
-        if (verdict.delivery != null) {
-            common.out.println(LabSummary.describeLongestStall(journal.words, verdict.sent));
+        if (!isBrief) {
+            String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
+            common.out.printf(Locale.ROOT, "%n%s%n", table);
+            checks.forEach(common.out::println);
         }
         if (!objectives.isEmpty()) {
             ("\n" + objectives).lines().forEach(common.out::println);
+        } else if (verdict.delivery != null) {
+            common.out.println(LabSummary.describeLongestStall(journal.words, verdict.sent));
         }
         ending.lines().forEach(common.out::println);
         if (common.out.checkError()) { // nobody reads the pipe any more

@@ -11,18 +11,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.transactions.TransactionVerdict;
-import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
-import scripts.lib.cluster.runtime.ContainerCluster;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
-import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
@@ -40,14 +36,11 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
-import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProducerFile;
 import scripts.lib.experiments.workload.ProgramCommand;
-import scripts.lib.faults.model.Fault;
 import scripts.lib.options.checks.StoredOptions;
 import scripts.lib.steps.killnode.RuntimeKind;
 import scripts.lib.steps.watchisr.Snapshot;
-import scripts.lib.teaching.mystery.MysteryFault;
 
 /** One run of the classic lab: its topics, its load test, its producer and consumers, and its notebook. */
 public final class LabRun extends RecordedRun {
@@ -86,7 +79,8 @@ public final class LabRun extends RecordedRun {
     private final boolean isTrial;
     private final LabVerdict verdict = new LabVerdict();
 
-    private RuntimeKind runtime;
+    private LabPlan plan;
+    private ShippedCluster shippedCluster;
     private LabScenario scenario;
     private LabScreen screen;
     private LabProducer producer;
@@ -95,10 +89,10 @@ public final class LabRun extends RecordedRun {
     private LabSurvivor survivor;
     private LabChecks checks;
     private ScenarioEvidence evidence;
+    private Optional<SettingsTrial> trial = Optional.empty();
 
     // These are null unless the run has a dashboard or is a mystery.
     private LabDashboard dashboard;
-    private MysteryFault.Drawn riddle;
     private LabMystery mystery;
 
     /** @param answers the source of the answers to a mystery */
@@ -131,9 +125,9 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void prepare() throws Exception {
         Messages words = messages(output.language);
-        runtime = chooseRuntime();
-        riddle = choice.mystery.draw(runtime);
-        scenario = readScenario(words, ClusterRoles.CLASSIC);
+        plan = new LabPlan(choice, common, words);
+        scenario = plan.readScenario(ClusterRoles.CLASSIC);
+        verdict.skippedFaults = plan.skippedFaults;
         scenario.checkUnsupported(
                 action -> action.affectsApp() || action.targetsWrittenLeader(),
                 words.text("scenario.needs-crash-test"));
@@ -146,21 +140,15 @@ public final class LabRun extends RecordedRun {
         }
     }
 
-    /** A data directory names a cluster, so the containers must not be used in its place. */
-    private RuntimeKind chooseRuntime() throws Exception {
-        if (choice.runtime != RuntimeKind.AUTO) {
-            return choice.runtime;
-        }
-        return common.isTyped("--data-dir") ? RuntimeKind.EMBEDDED : ContainerCluster.orProcesses();
-    }
-
     private void reserveClusterAndDirectory(Messages words) throws Exception {
-        scenario.requireRuntime(runtime, words);
+        scenario.requireRuntime(plan.runtime, words);
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
         UnusedSettings.report(choice, scenario, common);
         choice.shipped.readFiles();
-        if (isDrill()) {
-            LabClients.checkDrillBrokers(choice.brokerProperties().values);
+        shippedCluster = new ShippedCluster(
+                choice.shipped.broker, choice.shipped.controller, choice.settings.brokerProperties.values);
+        if (choice.isDrill()) {
+            shippedCluster.requireSpareVoter();
         }
         verdict.hasLoadTest = choice.records > 0;
         verdict.objectives = choice.objectives;
@@ -181,7 +169,7 @@ public final class LabRun extends RecordedRun {
         }
 
         // An embedded cluster replaces the user's file with its own.
-        Properties connection = runtime == RuntimeKind.EMBEDDED ? new Properties() : common.fileProperties();
+        Properties connection = plan.runtime == RuntimeKind.EMBEDDED ? new Properties() : common.fileProperties();
         Properties file = choice.shipped.producer.over(connection);
         LabClients.checkProducers(file);
         if (userGroup == null) {
@@ -196,28 +184,15 @@ public final class LabRun extends RecordedRun {
         journal.identity = LabIdentity.forNewRun(choice.mystery.student());
         prepareScreen();
         prepareWorkloads(userProducer, userGroup, file);
+        if (choice.testsSettings()) {
+            trial = Optional.of(new SettingsTrial(rig, verdict));
+        }
+        if (choice.isDrill() && !common.verbose) {
+            trial.orElseThrow().printOnlyFaults(scenario);
+        }
         if (!verdict.hasLoadTest && choice.rate <= MAX_LIGHT_RATE && !isTrial) {
             OptimizingCompiler.turnOff();
         }
-    }
-
-    private LabScenario readScenario(Messages words, ClusterRoles roles) {
-        if (riddle != null) {
-            return LabMystery.scenario(riddle, words, roles);
-        }
-
-        // A kill command without {mode} can't tell one fault from another.
-        LabScenario read = LabScenario.draft(choice.scenarioName, words, roles);
-        if (isDrill()
-                && choice.isExternal()
-                && !String.valueOf(choice.killCommand).contains("{mode}")) {
-            verdict.skippedFaults = read.leaveOut(fault -> fault.effect != Fault.Effect.CRASH);
-        }
-        return read;
-    }
-
-    private boolean isDrill() {
-        return choice.scenarioName.equals(LabScenario.FAILOVER);
     }
 
     /** Throws {@link Cli.Exit} if the cluster won't have what the scenario needs. */
@@ -227,72 +202,7 @@ public final class LabRun extends RecordedRun {
             common.say("%s", words.text("dashboard.address", dashboard.address()));
         }
 
-        ExperimentCluster planned = switch (runtime) {
-            case DOCKER -> new ContainerCluster(settings(), common, words);
-            case EXTERNAL -> new FoundCluster(settings(), common, words);
-            case AUTO, EMBEDDED -> embeddedCluster(words);
-        };
-
-        // If only some mysteries had links, the links would reveal the fault.
-        if ((riddle != null && runtime == RuntimeKind.EMBEDDED) || scenario.needsLinks(runtime)) {
-            planned.needLinks();
-        }
-        if (planned.dataDir().isPresent()) {
-            DiskSpaceCheck.require(planned.dataDir().get(), choice.records, words);
-        }
-        ScenarioTargets.checkMembers(scenario, LabConsumers.MEMBERS);
-        if (planned instanceof ProcessCluster embedded) {
-            checkTargets(embedded, words);
-        } else if (planned instanceof FoundCluster) {
-            planned.askRoles();
-            checkNodes(planned.roles(), words);
-        } else {
-            checkNodes(ClusterRoles.CLASSIC, words);
-        }
-        scenario.requireValid(common);
-        return planned;
-    }
-
-    private void checkNodes(ClusterRoles roles, Messages words) {
-        LabScenario expanded = readScenario(words, roles);
-        expanded.checkNodes(roles);
-        scenario.errors.addAll(expanded.errors);
-    }
-
-    private void checkTargets(ProcessCluster planned, Messages words) throws Exception {
-        ClusterShape shape = planned.expectedShape();
-        checkNodes(ProcessCluster.rolesOf(shape), words);
-        ScenarioTargets.checkRacks(scenario, shape);
-
-        // An existing cluster or the user's programs can have further topics and groups.
-        if (planned.willBeNew() && choice.userProducer() == null && choice.userGroup() == null) {
-            ScenarioTargets.checkTopics(scenario, LabTopics.of(scenario), LabTopics.PARTITIONS);
-
-            // Kafka 3 names a coordinator even for a group that doesn't exist.
-            if (choice.settings.kafka == null) {
-                ScenarioTargets.checkGroup(scenario, LabConsumers.GROUP);
-            }
-        }
-    }
-
-    private ProcessCluster embeddedCluster(Messages words) {
-        ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(LabTopics.ALL), common, words)
-                .require(scenario.settings.clusterRequest(choice.settings.kafka));
-        embedded.brokerProperties = choice.brokerProperties();
-        if (choice.settings.batchReplication) {
-            embedded.batchReplication();
-        }
-        return embedded;
-    }
-
-    private ExperimentCluster.Settings settings() {
-        return new ExperimentCluster.Settings(
-                runtime,
-                Optional.ofNullable(choice.timeouts),
-                dataDir,
-                choice.killCommand,
-                choice.startCommand,
-                folder.absolute());
+        return plan.cluster(scenario, shippedCluster, dataDir, folder.absolute());
     }
 
     private void prepareScreen() {
@@ -304,7 +214,7 @@ public final class LabRun extends RecordedRun {
         expectSteps(journal.plan, scenario, choice.storedOptions, verdict.hasLoadTest);
 
         // In a mystery, the number of steps would be a hint about the fault.
-        if (riddle == null) {
+        if (plan.riddle == null) {
             screen.showTotalSteps(journal.plan);
         }
     }
@@ -312,7 +222,7 @@ public final class LabRun extends RecordedRun {
     private void prepareWorkloads(ProgramCommand userProducer, ProgramCommand userGroup, Properties file) {
         String usualAcks = "all";
         if (userProducer == null) {
-            usualAcks = riddle == null ? ProducerFile.acksIn(file).orElse(usualAcks) : riddle.acks();
+            usualAcks = plan.riddle == null ? ProducerFile.acksIn(file).orElse(usualAcks) : plan.riddle.acks();
         }
 
         verdict.acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
@@ -326,16 +236,20 @@ public final class LabRun extends RecordedRun {
         };
 
         consumers = new LabConsumers(rig, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
-        consumers.usesProcesses = !isTrial && !isDrill();
+        consumers.usesProcesses = !isTrial && !choice.isDrill();
         consumers.shipped = choice.shipped.consumer;
         // The pause in the scenario zombie has to outlast the session.
-        consumers.mayShortenSession = consumers.shipped.path().isEmpty() ? !isDrill() : scenario.name.equals("zombie");
+        consumers.mayShortenSession =
+                consumers.shipped.path().isEmpty() ? !choice.isDrill() : scenario.name.equals("zombie");
+        consumers.hasKafkasCommits =
+                choice.isDrill() || consumers.shipped.path().isPresent();
+        consumers.settlesFirst = choice.testsSettings();
         transactions = new LabTransactions(cluster, journal, folder);
     }
 
     @Override
     protected void onClusterUp() throws Exception {
-        scenario = readScenario(journal.words, cluster.roles());
+        scenario = plan.readScenario(cluster.roles());
         scenario.checkNodes(cluster.roles());
         scenario.requireValid(common);
         expectSteps(journal.plan, scenario, choice.storedOptions, verdict.hasLoadTest);
@@ -345,25 +259,10 @@ public final class LabRun extends RecordedRun {
             dashboard.plan(journal.plan.total());
         }
         journal.clientSettings = new ClientSettings(producer.tuning(), consumers.tuning());
+        journal.controllerSettings = SettingsTrial.controllerSettings(cluster);
+        journal.chosenNodeSettings = shippedCluster.chosen();
         SetupReporter.report(journal, scenario, cluster, choice.rate);
-        choice.shipped.files().forEach(file -> file.describe(journal.words).forEach(journal::line));
-        reportUntested();
-    }
-
-    private void reportUntested() {
-        if (!verdict.skippedFaults.isEmpty()) {
-            String faults = String.join(", ", verdict.skippedFaults);
-            reportUnchecked("fault", faults, journal.text("failover.skipped", faults, "{mode}"));
-        }
-        if (verdict.isGroupOwn && !choice.objectives.isEmpty()) {
-            reportUnchecked("stall", "consumers", journal.text("slo.own-consumers"));
-        }
-    }
-
-    private void reportUnchecked(String kind, String subject, String sentence) {
-        journal.line(sentence);
-        journal.emit("unchecked", "kind", kind, "subject", subject, "text", sentence);
-        verdict.unchecked.add(sentence);
+        trial.ifPresent(each -> each.reportSetup(choice, shippedCluster));
     }
 
     @Override
@@ -377,7 +276,9 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void setUp() throws Exception {
         verdict.checkAdvice = isClusterLeft() && !isTrial ? CheckAdvice.SHOWN : CheckAdvice.OMITTED;
-        LabTopics.create(LabTopics.of(scenario), choice.settings, rig, common);
+        ClusterRoles roles = cluster.roles();
+        int replicas = shippedCluster.topicReplicas(roles.brokers().size()).orElse(roles.replicas());
+        LabTopics.create(LabTopics.of(scenario), replicas, choice.settings, rig, common);
         if (verdict.hasLoadTest) {
             rig.watch().pollRarely();
             new LabLoadTest(cluster, journal, folder).run(choice.records, choice.shipped.producer);
@@ -406,6 +307,11 @@ public final class LabRun extends RecordedRun {
     }
 
     @Override
+    public Optional<Duration> limitOfClientWaits() {
+        return trial.flatMap(each -> each.limitOfClientWaits(choice.objectives));
+    }
+
+    @Override
     public String probedTopic() {
         return LabTopics.PROBED;
     }
@@ -417,14 +323,14 @@ public final class LabRun extends RecordedRun {
 
     @Override
     public void play(ScenarioRun run) throws Exception {
-        if (riddle == null) {
+        if (plan.riddle == null) {
             playWithEvidence(run);
             return;
         }
 
         // The status lines would reveal the fault.
         screen.close();
-        mystery = new LabMystery(riddle.fault(), journal, common);
+        mystery = new LabMystery(plan.riddle.fault(), journal, common);
         mystery.play(run, cluster, producer.client::backlog, answers);
     }
 
@@ -464,6 +370,7 @@ public final class LabRun extends RecordedRun {
 
     @Override
     protected void onEnd() {
+        verdict.shortages = ReplicaShortage.of(journal).sentences();
         verdict.unaffectedNodes = rig.faults().evidence.unaffectedNodes();
         if (producer.wireFaults.hasMissed() || transactions.wireFaults.hasMissed()) {
             journal.withdrawDeclaredMeanings();

@@ -3,6 +3,7 @@ package scripts.lib.experiments.lab;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
@@ -27,10 +28,11 @@ final class LabTopics {
         return scenario.hasTransactions() ? ALL : List.of(LabLoadTest.TOPIC, LabProducer.TOPIC, PROBED);
     }
 
-    static void create(List<String> topics, LabSettings options, Rig rig, Cli.Common common) throws Exception {
+    static void create(List<String> topics, int replicas, LabSettings options, Rig rig, Cli.Common common)
+            throws Exception {
         LabJournal journal = rig.journal();
         ClusterRoles roles = rig.cluster().roles();
-        int replicas = roles.replicas();
+        journal.topicReplicas = OptionalInt.of(replicas);
         journal.begin(
                 journal.text("topics.title"),
                 "create-topic " + String.join(" ", topics) + " --partitions " + PARTITIONS + " --replication-factor "
@@ -50,7 +52,8 @@ final class LabTopics {
 
         var all = rig.watch().awaitInSync().total();
         journal.say("topics.all", all.online(), all.partitions(), all.inSync(), all.replicas());
-        String meaning = replicas == 1 ? "topics.means-one" : "topics.means";
+        String meaning = replicas > journal.minInSync(roles) ? "topics.means" : "topics.means-few";
+        meaning = replicas == 1 ? "topics.means-one" : meaning;
         journal.end(journal.text(meaning, PROBED, replicas, journal.minInSync(roles)));
     }
 }

@@ -1,7 +1,6 @@
 package scripts.lib.experiments.lab;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,14 +10,10 @@ import java.util.Set;
 import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.analysis.report.Headline;
 import scripts.lib.analysis.report.RunAdvice;
-import scripts.lib.analysis.report.Severity;
 import scripts.lib.checks.delivery.Anomaly;
-import scripts.lib.checks.delivery.ConsumerAnomaly;
-import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.LoadVerdict;
-import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.transactions.TransactionVerdict;
@@ -32,13 +27,11 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.RunVerdict;
-import scripts.lib.experiments.engine.ScenarioExpectations;
-import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.steps.resilientproducer.SendSummary;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
-/** What the checks of an experiment come to: the exit code, the last line, and verdict.json. */
+/** Holds the results of a lab run's checks, and derives the verdict and the exit code from them. */
 public final class LabVerdict extends RunVerdict {
     /** What has not been checked, or sent, is null. */
     public SendSummary sent;
@@ -61,6 +54,9 @@ public final class LabVerdict extends RunVerdict {
 
     /** This is empty if there are no objectives, or if the run ended before they were checked. */
     Optional<SloResult> slo = Optional.empty();
+
+    /** Sentences about the topics that have too few replicas to survive the loss of a broker. */
+    List<String> shortages = List.of();
 
     /** The names of the nodes on which the user's kill command had no visible effect. */
     Optional<String> unaffectedNodes = Optional.empty();
@@ -121,7 +117,7 @@ public final class LabVerdict extends RunVerdict {
         return runResult().exitCode();
     }
 
-    private Result sloResult() {
+    Result sloResult() {
         return slo.map(SloResult::result).orElse(objectives.isEmpty() ? Result.PASS : Result.INCOMPLETE);
     }
 
@@ -136,7 +132,7 @@ public final class LabVerdict extends RunVerdict {
                 && run.checks().stream().allMatch(check -> check.result() == Result.PASS);
     }
 
-    private boolean isAborted() {
+    boolean isAborted() {
         return hasBrokenOff || scenarioFailure.isPresent();
     }
 
@@ -170,10 +166,6 @@ public final class LabVerdict extends RunVerdict {
         return runResult().hasFailed();
     }
 
-    private Optional<ScenarioExpectations.Result> firstUnmetExpectation() {
-        return expectations.stream().filter(result -> !result.isMet()).findFirst();
-    }
-
     /** The readers are checked before the group. The report lists their reasons in the same order. */
     private List<Verdict<?>> verdicts() {
         List<Verdict<?>> all = new ArrayList<>(transactions);
@@ -189,87 +181,9 @@ public final class LabVerdict extends RunVerdict {
         return delivery != null && group != null && (load != null || !hasLoadTest);
     }
 
-    @Override
-    public String sentence(Messages words, LabFolder folder) {
-        String text = isDecidedBySlo() ? slo.orElseThrow().message() : describeRun(words, folder);
-        if (!isDecidedBySlo() && slo.isPresent()) {
-            text += "\n" + String.join("\n", slo.get().details());
-        }
-        return (text + "\n" + String.join(" ", unchecked)).strip();
-    }
-
-    private String describeRun(Messages words, LabFolder folder) {
-        if (scenarioFailure.isEmpty()) {
-            return describeChecks(words, folder);
-        }
-
-        ScenarioFailure failure = scenarioFailure.get();
-        if (hasFailed()) {
-            return describeChecks(words, folder) + "\n"
-                    + words.text("ended.scenario-failed", failure.step(), failure.reason());
-        }
-
-        String lastLine = unaffectedNodes
-                .map(nodes -> words.text("ended.unaffected", nodes))
-                .orElseGet(() -> words.text("ended.incomplete", failure.step(), failure.title()));
-        String incomplete = lastLine + "\n" + failure.reason();
-        return hasAnswer() ? incomplete + " " + words.text("ended.checked") : incomplete;
-    }
-
-    private String describeChecks(Messages words, LabFolder folder) {
-        if (isOnlyMisread()) {
-            return words.text("verdict.unsolved", rightAnswers(), answers.size());
-        }
-        if (exitCode() == Cli.OK && !answers.isEmpty()) {
-            return words.text("verdict.solved", answers.size());
-        }
-        if (exitCode() == Cli.MISSED) {
-            return words.text("verdict.gave-up") + "\n" + String.join(" ", failures);
-        }
-
-        Headline headline = headline(words);
-        if (hasFailed()) {
-            String solved =
-                    answers.isEmpty() ? "" : "\n" + words.text("mystery.means", rightAnswers(), gradedAnswers());
-            return withDetails(headline.toMessage(), words, folder) + solved;
-        }
-
-        // The headline knows only the checks that ran, so it can't tell that one is missing.
-        boolean lacksCheck = exitCode() != Cli.OK && headline.severity() != Severity.INCOMPLETE;
-        return lacksCheck ? words.text("verdict.incomplete") : headline.toMessage();
-    }
-
     /** Returns the results of the checks so far, as the HTML report shows them. */
     Headline headline(Messages words) {
         return Headline.of(runResult(), words.language);
-    }
-
-    /** Appends the explanation of an unmet expectation, and the command that shows the details of each failure. */
-    private String withDetails(String failure, Messages words, LabFolder folder) {
-        String text = failure;
-        if (firstUnmetExpectation().isPresent()) {
-            ScenarioExpectations.Result unmet = firstUnmetExpectation().get();
-            String opening =
-                    runResult().hasFailedCheck() ? words.text("verdict.also-unmet", unmet.condition()) + " " : "";
-            text += "\n" + opening + unmet.describe();
-        }
-
-        // One command checks both the records that the producer wrote and the groups in which it read.
-        if (delivery != null && delivery.hasFailed()) {
-            text = checkAdvice.appendTo(text, words, "verdict.see-offsets", folder.file("ledger.jsonl"));
-        } else if (readers != null && readers.hasFailed()) {
-            text = readers.withAdvice(text, words, folder.file("ledger.jsonl"), checkAdvice);
-        }
-        if (load != null && load.exitCode() == Cli.ANOMALY) {
-            text = checkAdvice.appendTo(text, words, "verdict.see-offsets", folder.file("load-ledger.jsonl"));
-        }
-        if (group != null && group.hasFailed()) {
-            text = group.withAdvice(text, words, folder.file("consumers.jsonl"), checkAdvice);
-        }
-        if (replicas != null && replicas.exitCode() == Cli.ANOMALY) {
-            text = checkAdvice.appendTo(text, words, "verdict.see-replicas");
-        }
-        return text;
     }
 
     /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
@@ -278,7 +192,7 @@ public final class LabVerdict extends RunVerdict {
     }
 
     /** By default, the load test uses acks=1, so only the producer's losses can contradict advice. */
-    private RunAdvice advice() {
+    RunAdvice advice() {
         return delivery == null ? new RunAdvice(List.of()) : delivery.advice();
     }
 
@@ -290,106 +204,18 @@ public final class LabVerdict extends RunVerdict {
         return lost + (load == null ? 0 : load.lost());
     }
 
-    // ---- For a build server ----
-
-    /** Adds a question for each thing that is checked, also if the run broke off, and whether it came to its end. */
     @Override
-    public void addTo(JUnitReport junit, String ended) {
-        junit.expect(this::questions);
-        if (delivery != null) delivery.verdicts().forEach(verdict -> junit.add("producer", verdict));
-        if (word != null) junit.add("producer", word);
-        if (readers != null) readers.verdicts().forEach(verdict -> junit.add("group", verdict));
-        if (group != null) group.verdicts().forEach(verdict -> addOfGroup(junit, verdict));
-        transactions.forEach(result -> junit.add("lab", result));
-        for (ScenarioExpectations.Result result : expectations) {
-            junit.addResult(
-                    new JUnitReport.TestCase("lab.expect", result.condition()),
-                    result.isMet() ? null : result.describe());
-        }
-        if (load != null) junit.add("load", load);
-        if (replicas != null) replicas.addTo(junit);
-        slo.ifPresentOrElse(
-                result -> result.addTo(junit),
-                () -> objectives.forEach(objective -> junit.addError("outages.the run", objective.text(), ended)));
-        skippedFaults.forEach(fault ->
-                junit.addSkipped(new JUnitReport.TestCase("lab.fault", fault), "The kill command has no {mode}."));
-        JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run completed");
-        if (isAborted() || (result() == Result.INCOMPLETE && !isDecidedBySlo())) {
-            junit.addError(question, ended);
-        } else {
-            junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
-        }
-        junit.markRemainingAsErrors(ended);
+    public String sentence(Messages words, LabFolder folder) {
+        return new LabLastLine(this).sentence(words, folder);
     }
 
-    private List<JUnitReport.TestCase> questions() {
-        List<JUnitReport.TestCase> questions =
-                new ArrayList<>(DeliveryTestCases.forProducer("producer", LabProducer.TOPIC));
-        questions.addAll(JUnitReport.testCases(
-                subjectOfGroup(),
-                isGroupOwn ? EnumSet.allOf(ConsumerAnomaly.class) : EnumSet.allOf(ProcessingAnomaly.class)));
-        if (hasLoadTest) {
-            questions.addAll(DeliveryTestCases.forLoad("load", LabLoadTest.TOPIC));
-        }
-        questions.add(ReplicaVerdict.QUESTION);
-        return questions;
+    @Override
+    public void addTo(JUnitReport junit, String lastLine) {
+        new LabTestCases(this).addTo(junit, lastLine);
     }
-
-    /** Returns what the group's questions are asked of: it has another name on a cluster where a lab has run before. */
-    private String subjectOfGroup() {
-        return JUnitReport.classNameFor("group", LabProducer.TOPIC) + "." + LabConsumers.GROUP;
-    }
-
-    private void addOfGroup(JUnitReport junit, Verdict<?> verdict) {
-        if (verdict instanceof DeliveryVerdict written) junit.add("group", written);
-        else if (verdict instanceof ReportedVerdict said) junit.add("group", said);
-        else junit.addAs(subjectOfGroup(), verdict);
-    }
-
-    // ---- verdict.json ----
 
     @Override
     protected void addResults(EventFields json, Messages words) {
-        if (sent != null) {
-            json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());
-            json.with("longestGapMs", sent.longestGap().length().toMillis());
-        }
-        if (delivery != null) delivery.addTo(json, acks, words);
-        program.ifPresent(own -> json.with("program", own.fields()));
-        if (word != null) json.with("word", word.storedFields());
-        if (readers != null)
-            json.with(
-                    "readers",
-                    readers.verdicts().stream().map(Verdict::storedFields).toList());
-        if (group != null) group.addTo(json);
-        if (!transactions.isEmpty()) {
-            json.with(
-                    "transactions",
-                    transactions.stream().map(Verdict::storedFields).toList());
-        }
-        slo.ifPresent(result -> json.with("slo", result.result().word()));
-        if (!unchecked.isEmpty()) {
-            json.with("unchecked", List.copyOf(unchecked));
-        }
-        if (load != null) json.with("load", loadFields(words));
-        if (delivery != null && (load != null || !hasLoadTest)) json.with("totalLost", totalLost());
-        if (!answers.isEmpty())
-            json.with(
-                    "answers",
-                    answers.stream().map(MysteryAnswers.GradedAnswer::fields).toList());
-        if (replicas != null) json.with("replicas", replicas.replicas()).with("sameReplicas", replicas.same());
-    }
-
-    private EventFields loadFields(Messages words) {
-        EventFields fields = new EventFields()
-                .with("topic", LabLoadTest.TOPIC)
-                .with("acks", loadAcks)
-                .with("verdict", load.verdict())
-                .with("acknowledged", load.counts().acknowledged())
-                .with("found", load.counts().found());
-        load.outcome().findings().counts().forEach((anomaly, n) -> {
-            if (n > 0 || anomaly == Anomaly.LOST) fields.with(anomaly.field(), n);
-        });
-        return fields.with("reasons", advice().fields(load.reasons(), words));
+        new LabVerdictFields(this).addTo(json, words);
     }
 }

@@ -41,21 +41,31 @@ final class MissAdvice {
 
     /** Returns a paragraph for each cause, starting with the one that took the most time. */
     List<String> explain(List<Finding> misses) {
-        List<String> paragraphs = misses.stream()
-                .flatMap(this::delays)
+        List<Finding> slow = misses.stream().filter(Finding::isTooSlow).toList();
+        List<Delay> delays = slow.stream().flatMap(this::delays).toList();
+        List<Finding> withoutPhase =
+                slow.stream().filter(miss -> delays(miss).findAny().isEmpty()).toList();
+        GivenUpAdvice givenUp = new GivenUpAdvice(misses, journal);
+
+        List<String> paragraphs = new ArrayList<>(givenUp.paragraphs());
+        delays.stream()
                 .sorted(Comparator.comparing(Delay::ms).reversed())
                 .collect(Collectors.groupingBy(Delay::key, LinkedHashMap::new, Collectors.toList()))
                 .values()
-                .stream()
-                .map(this::describe)
-                .collect(Collectors.toCollection(ArrayList::new));
+                .forEach(longestFirst -> paragraphs.add(describe(longestFirst)));
+        withoutPhase.stream().map(this::describeWithoutPhase).distinct().forEach(paragraphs::add);
 
-        misses.stream()
-                .filter(miss -> delays(miss).findAny().isEmpty())
-                .map(this::describeWithoutPhase)
-                .distinct()
-                .forEach(paragraphs::add);
-        if (!misses.isEmpty() && journal.machine.isOverloaded()) {
+        Set<Client> unexplained = EnumSet.noneOf(Client.class);
+        delays.stream().filter(delay -> delay.cause.isUnexplained()).forEach(delay -> unexplained.add(delay.client));
+        withoutPhase.stream()
+                .filter(miss -> causeWithoutPhase(miss).isUnexplained())
+                .forEach(miss -> unexplained.add(miss.client()));
+        if (givenUp.hasUnexplained()) {
+            unexplained.add(Client.PRODUCER);
+        }
+        ChangedSettings.describe(unexplained, journal).ifPresent(paragraphs::add);
+
+        if (!slow.isEmpty() && journal.machine.isOverloaded()) {
             paragraphs.add(journal.text("change.overloaded"));
         }
         return paragraphs;
@@ -159,9 +169,13 @@ final class MissAdvice {
     }
 
     private String advise(StallCause cause) {
-        String setting = cause.setting()
-                .map(governing -> governing.describe(journal) + " ")
-                .orElse("");
+        ReplicaShortage shortage = ReplicaShortage.of(journal);
+        Optional<String> settings = switch (cause) {
+            case TOO_FEW_REPLICAS -> shortage.ofTopics();
+            case TOO_FEW_OFFSET_REPLICAS -> shortage.ofOffsets();
+            default -> cause.setting().map(governing -> governing.describe(journal));
+        };
+        String setting = settings.map(sentence -> sentence + " ").orElse("");
         return setting + journal.text(cause.adviceKey);
     }
 
@@ -170,10 +184,13 @@ final class MissAdvice {
             return journal.text("slo.in-sync");
         }
 
+        return miss.text() + " " + advise(causeWithoutPhase(miss));
+    }
+
+    private StallCause causeWithoutPhase(Finding miss) {
         boolean isOfMembers = miss.outage().isEmpty() && findings.hasClientFaults();
-        StallCause cause = isOfMembers
+        return isOfMembers
                 ? StallCause.ofFailedMember(miss.range().least() / MICROS_PER_MS, findings, journal)
                 : StallCause.UNEXPLAINED_RESPONSE;
-        return miss.text() + " " + advise(cause);
     }
 }

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.lab;
 
 import java.util.*;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageFindings;
@@ -19,16 +20,35 @@ final class SloResult {
     private final List<Finding> findings;
     private final LabJournal journal;
     private final MissAdvice advice;
+    private final String stallObjective;
 
     SloResult(OutageFindings outages, List<OutageObjective> objectives, LabJournal journal) {
         this.journal = journal;
         findings = OutageGate.judge(outages, objectives, journal.words);
         table = new SloTable(findings, journal);
         advice = new MissAdvice(outages, journal);
+        stallObjective = objectives.stream()
+                .filter(objective -> objective.figure() == OutageObjective.Figure.STALL)
+                .map(OutageObjective::text)
+                .collect(Collectors.joining(", "));
     }
 
     Result result() {
-        return OutageGate.resultOf(findings);
+        return missedRecovery().isPresent() ? Result.FAIL : OutageGate.resultOf(findings);
+    }
+
+    /**
+     * Consumers that commit automatically keep reading without their coordinator, so no stall shows that it is gone.
+     */
+    private Optional<String> missedRecovery() {
+        if (!journal.hasAbandonedWait || OutageGate.resultOf(findings) == Result.FAIL) {
+            return Optional.empty();
+        }
+
+        ReplicaShortage shortage = ReplicaShortage.of(journal);
+        String advice = journal.text(shortage.ofTopics().isPresent() ? "change.replicas" : "change.offset-replicas");
+        return Optional.of(
+                journal.text("slo.not-recovered", stallObjective, String.join(" ", shortage.sentences()), advice));
     }
 
     /** Returns the last line of a run whose checks have passed, followed by a line for each explanation. */
@@ -40,6 +60,7 @@ final class SloResult {
     /** Returns what to change for each miss, and which evidence is missing for each open question. */
     List<String> details() {
         List<String> details = new ArrayList<>(advice.explain(partsWith(Result.FAIL)));
+        missedRecovery().ifPresent(details::add);
         partsWith(Result.INCOMPLETE).forEach(part -> details.add(part.text()));
         return details;
     }
@@ -52,7 +73,7 @@ final class SloResult {
     }
 
     private String names() {
-        return OutageGate.objectivesWith(result(), findings);
+        return missedRecovery().isPresent() ? stallObjective : OutageGate.objectivesWith(result(), findings);
     }
 
     /** A missed objective becomes the report's headline, so call this only if it is also the run's verdict. */
@@ -60,6 +81,7 @@ final class SloResult {
         if (result() == Result.PASS) {
             journal.emit("objective", "met", true, "text", journal.text("gate.all-met", names()));
         }
+        missedRecovery().ifPresent(text -> journal.emit("objective", "met", false, "text", text));
         for (Finding finding : findings) {
             if (finding.result() != Result.PASS) {
                 journal.emit(
@@ -69,6 +91,9 @@ final class SloResult {
     }
 
     void addTo(JUnitReport junit) {
+        missedRecovery()
+                .ifPresent(text -> junit.addResult(
+                        new JUnitReport.TestCase("outages.the run", stallObjective + ", recovery"), text));
         for (Finding finding : findings) {
             finding.byClient().forEach(part -> addTo(junit, part));
         }

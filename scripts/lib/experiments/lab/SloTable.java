@@ -22,6 +22,7 @@ final class SloTable {
     private static final String NONE = "-";
 
     private final LabJournal journal;
+    private final boolean hasGivenUp;
     private final List<String> headings = new ArrayList<>();
     private final List<Row> rows = new ArrayList<>();
 
@@ -39,6 +40,10 @@ final class SloTable {
 
         headings.addAll(List.of("#", journal.text("outages.fault"), journal.text("slo.node")));
         headings.addAll(columns);
+        hasGivenUp = parts.stream().anyMatch(part -> part.givenUpCount() > 0);
+        if (hasGivenUp) {
+            headings.add(journal.text("slo.column.given-up"));
+        }
         headings.add("SLO");
 
         parts.stream()
@@ -75,6 +80,11 @@ final class SloTable {
                     .findFirst()
                     .map(part -> describe(part.range()))
                     .orElse(NONE));
+        }
+
+        if (hasGivenUp) {
+            cells.add(String.valueOf(
+                    parts.stream().mapToLong(Finding::givenUpCount).max().orElseThrow()));
         }
 
         Result result = OutageGate.resultOf(parts);

@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageFindings;
@@ -30,6 +32,10 @@ enum StallCause {
     UNEXPLAINED_REPLICAS("conclusion.replicas", "change.unknown"),
     REQUEST_TIMEOUT("conclusion.ack", "change.ack"),
     CONSUMERS_REQUEST_TIMEOUT("conclusion.response", "change.fetch"),
+    CONNECTION_TIMEOUT("conclusion.ack", "change.connect"),
+    CONSUMERS_CONNECTION_TIMEOUT("conclusion.response", "change.connect"),
+    TOO_FEW_REPLICAS("conclusion.replicas", "change.replicas"),
+    TOO_FEW_OFFSET_REPLICAS("conclusion.replicas", "change.offset-replicas"),
     MEMBER_SESSION_TIMEOUT("conclusion.response", "change.member"),
     UNEXPLAINED_RESPONSE("conclusion.response", "change.unknown"),
     AFTER_RECOVERY("conclusion.later", "change.later"),
@@ -51,9 +57,22 @@ enum StallCause {
                     case REPLICA_LAG_TIMEOUT -> GoverningSetting.REPLICA_LAG;
                     case REQUEST_TIMEOUT -> GoverningSetting.PRODUCER_REQUEST;
                     case CONSUMERS_REQUEST_TIMEOUT -> GoverningSetting.CONSUMER_REQUEST;
+                    case CONNECTION_TIMEOUT -> GoverningSetting.PRODUCER_CONNECTION;
+                    case CONSUMERS_CONNECTION_TIMEOUT -> GoverningSetting.CONSUMER_CONNECTION;
                     case MEMBER_SESSION_TIMEOUT -> GoverningSetting.CONSUMER_SESSION;
                     default -> null;
                 });
+    }
+
+    /** Returns true if the advice can name neither a setting nor a reason why none would help. */
+    boolean isUnexplained() {
+        return adviceKey.equals(UNEXPLAINED_RESPONSE.adviceKey)
+                || Set.of(BEFORE_FAULT, AFTER_RECOVERY, NOT_ENDED).contains(this);
+    }
+
+    /** Returns true if a stall lasted until the node was back. */
+    private static boolean outlastsFault(Gap stall, Outage outage) {
+        return !stall.ended() || isRevertedBy(stall.to(), outage);
     }
 
     /** Returns true if the cause is one of the broker settings that {@code --timeouts fast} shortens. */
@@ -83,6 +102,11 @@ enum StallCause {
             return AFTER_RECOVERY;
         }
 
+        boolean lacksReplicas = ReplicaShortage.of(run).ofTopics().isPresent() && outlastsFault(outage.worst(), outage);
+        if (lacksReplicas && phase != Gap.Phase.BEFORE && phase != Gap.Phase.QUORUM) {
+            return TOO_FEW_REPLICAS;
+        }
+
         return switch (phase) {
             case BEFORE -> BEFORE_FAULT;
             case QUORUM -> ofLostQuorum(outage, all);
@@ -95,14 +119,38 @@ enum StallCause {
 
     /** A consumer's fetch or commit waits for a silent node, although the cluster has already replaced that node. */
     static StallCause ofConsumers(Gap.Phase phase, Gap stall, Outage outage, List<Outage> all, LabJournal run) {
+        // A fetch can wait for any silent node, so only the other phases show that it was the coordinator.
+        boolean mayBeFetching = outage.fault().first().has(Effect.UNRESPONSIVE)
+                && phase != Gap.Phase.COMMIT
+                && phase != Gap.Phase.OWNER;
+        if (ReplicaShortage.of(run).ofOffsets().isPresent() && outlastsFault(stall, outage) && !mayBeFetching) {
+            return TOO_FEW_OFFSET_REPLICAS;
+        }
+
         Instant replaced = outage.moments().led();
         boolean isTimedOut = (phase == Gap.Phase.COMMIT || phase == Gap.Phase.RECORD)
                 && outage.fault().first().has(Effect.UNRESPONSIVE)
                 && replaced != null
                 && !isRevertedBy(replaced, outage)
-                && all.stream().noneMatch(other -> other != outage && isActiveUntil(stall.to(), other, stall))
-                && GoverningSetting.CONSUMER_REQUEST.canExplain(phaseMs(phase, stall), run);
-        return isTimedOut ? CONSUMERS_REQUEST_TIMEOUT : UNEXPLAINED_RESPONSE;
+                && all.stream().noneMatch(other -> other != outage && isActiveUntil(stall.to(), other, stall));
+        return isTimedOut
+                ? ofSilentNode(phase, stall, run, CONSUMERS_REQUEST_TIMEOUT, CONSUMERS_CONNECTION_TIMEOUT)
+                : UNEXPLAINED_RESPONSE;
+    }
+
+    /** A client first gives up on its request. If the node's host is silent, it then waits for a new connection. */
+    private static StallCause ofSilentNode(
+            Gap.Phase phase, Gap stall, LabJournal run, StallCause request, StallCause connection) {
+        boolean hasReconnected =
+                run.hasSilentHost && request.setting().orElseThrow().couldExpireIn(stall.ms(), run);
+        return Stream.of(request, connection)
+                .filter(cause -> cause == request || hasReconnected)
+                .filter(cause -> {
+                    GoverningSetting timeout = cause.setting().orElseThrow();
+                    return timeout.canExplain(phaseMs(phase, stall), run) && timeout.couldExpireIn(stall.ms(), run);
+                })
+                .findFirst()
+                .orElse(UNEXPLAINED_RESPONSE);
     }
 
     /**
@@ -189,9 +237,10 @@ enum StallCause {
 
         boolean isTimedOut = hadNewLeader
                 && outage.fault().first().has(Effect.UNRESPONSIVE)
-                && !hasOverlap(outage.worst().to(), outage, all)
-                && GoverningSetting.PRODUCER_REQUEST.canExplain(phaseMs(Gap.Phase.ACK, outage.worst()), run);
-        return isTimedOut ? REQUEST_TIMEOUT : UNEXPLAINED_RESPONSE;
+                && !hasOverlap(outage.worst().to(), outage, all);
+        return isTimedOut
+                ? ofSilentNode(Gap.Phase.ACK, outage.worst(), run, REQUEST_TIMEOUT, CONNECTION_TIMEOUT)
+                : UNEXPLAINED_RESPONSE;
     }
 
     /** Returns true if the phase ended while this fault was still active, and no other fault interfered. */

@@ -82,6 +82,12 @@ public final class BuiltInGroup implements MemberFault.Group {
         await("assigned", group::isShared);
     }
 
+    /** Waits until the start of the group is over, and it has processed the records from before then. */
+    public void settle() throws Exception {
+        await("assigned", group::isStable);
+        awaitCaughtUp();
+    }
+
     /** Waits until the group has committed the topic's current records, and returns true if it has. */
     public boolean awaitCaughtUp() throws Exception {
         // A group that has stopped can't be queried.

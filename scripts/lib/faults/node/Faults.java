@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.*;
@@ -57,6 +58,9 @@ public class Faults {
 
     /** Gets what kill-node foresees of a fault, before it is done; null: kill-node says it. */
     public Consumer<List<Effect>> forecast;
+
+    /** Gets the ID of a node as soon as a scenario's "pause" has taken effect. */
+    public IntConsumer onPause = _ -> {};
 
     private final ExperimentCluster cluster;
     private final List<String> topics;
@@ -135,6 +139,9 @@ public class Faults {
         long beganNanos = System.nanoTime();
         List<Injector.Done> done = breakNodes(signal, target);
         evidence.requireEffect(done);
+        if (signal == ClusterSite.Signal.PAUSE) {
+            done.forEach(fault -> onPause.accept(fault.node().id()));
+        }
         return injection(done, before, beganNanos, index -> List.of(means(signal)));
     }
 

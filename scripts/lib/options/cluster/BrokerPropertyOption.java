@@ -12,8 +12,10 @@ public final class BrokerPropertyOption {
     @Option(
             names = "--broker-property",
             paramLabel = "KEY=VALUE",
-            description = "Start the nodes with this broker setting, such as min.insync.replicas=1. Repeat the option"
-                    + " for several settings.")
+            description =
+                    "Start the nodes with this broker setting, such as min.insync.replicas=1. Repeat the option for"
+                            + " several settings. The prefix broker: or controller: limits a KEY to the nodes with that"
+                            + " role.")
     public Map<String, String> values = new LinkedHashMap<>();
 
     public BrokerProperties properties() {

@@ -340,7 +340,7 @@ public class ReachTest {
         Path closed = Files.writeString(folder.resolve("closed.properties"), "a=b");
         assertTrue(closed.toFile().setReadable(false));
         Map<Path, String> cases = new LinkedHashMap<>(
-                Map.of(folder.resolve("none"), "no such file", folder, "directory", escape, "encoding"));
+                Map.of(folder.resolve("none"), "no such file", folder, "directory", escape, "in line 1, a backslash"));
         if (!Files.isReadable(closed)) cases.put(closed, "access denied"); // root may read everything
         cases.forEach((file, why) -> {
             TestCluster.Run e = TestCluster.run(FindController::run, "--command-config", file.toString());

@@ -135,4 +135,21 @@ class PartitionRulesTest {
                     truth::toString);
         }
     }
+
+    @Test
+    void aStopThatLosesTheQuorumBlocksWritesWhateverTheMinIsr() {
+        Set<Integer> voters = Set.of(0, 1, 2);
+        var cluster = new ImpactModel(voters, voters, 0, Set.of(), Set.of(), ImpactModel.LinkFaults.NONE);
+        List<Copy> onTwo = List.of(Copy.IN_SYNC, Copy.IN_SYNC, Copy.NONE, Copy.NONE);
+        List<Copy> onOne = List.of(Copy.IN_SYNC, Copy.NONE, Copy.NONE, Copy.NONE);
+        PartitionReplicas replicated = new Situation(onTwo, 1, MinIsrCap.CAPPED).metadata();
+        PartitionReplicas single = new Situation(onOne, 1, MinIsrCap.CAPPED).metadata();
+
+        assertEquals(
+                List.of(true, false, true),
+                List.of(
+                        replicated.isWritableIn(cluster.without(Set.of(1))),
+                        replicated.isWritableIn(cluster.without(Set.of(1, 2))),
+                        single.isWritableIn(cluster.without(Set.of(1, 2)))));
+    }
 }

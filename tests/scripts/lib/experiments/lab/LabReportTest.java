@@ -95,6 +95,25 @@ class LabReportTest {
         assertEquals(Files.readString(golden), screen);
     }
 
+    /** A directory in its place keeps even root from writing the report. */
+    @Test
+    void aReportThatCannotBeWrittenIsNotNamed(@TempDir Path directory) throws Exception {
+        Files.createDirectories(directory.resolve("report.html/obstacle"));
+        Cli.Common common = new Cli.Common();
+        StringWriter stdout = new StringWriter();
+        common.out = new PrintWriter(stdout, true);
+
+        new PlantedLabResult(common, LabRun.messages("en"), directory).printCompleted(TerminalWidth.NO_LIMIT, 0, 0);
+
+        assertEquals(
+                List.of(),
+                stdout.toString()
+                        .lines()
+                        .filter(line -> line.startsWith("Report: "))
+                        .toList());
+        assertTrue(stdout.toString().contains("PASS: "), stdout.toString());
+    }
+
     /** A user who runs "lab | head -3" still needs to see the verdict. */
     @Test
     void printsVerdictToStderrIfStdoutIsClosed(@TempDir Path directory) throws Exception {

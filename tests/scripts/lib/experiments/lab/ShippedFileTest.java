@@ -47,13 +47,12 @@ class ShippedFileTest {
     }
 
     private ShippedFile read(Kind kind, byte[] bytes) throws IOException {
-        return ShippedFile.read(kind, Files.write(directory.resolve("file.properties"), bytes));
+        return ShippedFileReader.read(kind, Files.write(directory.resolve("file.properties"), bytes));
     }
 
     @Test
     void aProducerGetsOnlyItsTuning() throws IOException {
         ShippedFile file = read(Kind.PRODUCER, OF_PRODUCTION + """
-            transactional.id=orders-1
             partitioner.class=com.example.ByCustomer
             acks=1
             linger.ms=20
@@ -63,7 +62,7 @@ class ShippedFileTest {
 
         assertEquals(
                 List.of("acks=1", "compression.type=zstd", "linger.ms=20", "request.timeout.ms=1500"), file.pairs());
-        assertTrue(file.setAside().containsAll(List.of("bootstrap.servers", "key.serializer", "transactional.id")));
+        assertTrue(file.setAside().containsAll(List.of("bootstrap.servers", "key.serializer", "partitioner.class")));
     }
 
     @Test
@@ -80,14 +79,10 @@ class ShippedFileTest {
         assertEquals(
                 List.of("enable.auto.commit=true", "group.instance.id=lab", assignor, "session.timeout.ms=12000"),
                 file.pairs());
-        assertEquals(
-                List.of(),
-                read(Kind.CONSUMER, "partition.assignment.strategy=com.example.Own")
-                        .pairs());
     }
 
     @Test
-    void theNodesKeepTheirOwnIdentityTopologyAndDisks() throws IOException {
+    void theNodesKeepTheirOwnIdentityAddressesAndDisks() throws IOException {
         ShippedFile file = read(Kind.BROKER, """
             node.id=7
             process.roles=broker
@@ -99,6 +94,7 @@ class ShippedFileTest {
             offsets.topic.replication.factor=5
             remote.log.storage.system.enable=true
             log.cleaner.dedupe.buffer.size=2000000000
+            max.connections.per.ip=0
             min.insync.replicas=2
             broker.session.timeout.ms=4000
             controller.quorum.fetch.timeout.ms=1500
@@ -108,7 +104,8 @@ class ShippedFileTest {
                 List.of(
                         "broker.session.timeout.ms=4000",
                         "controller.quorum.fetch.timeout.ms=1500",
-                        "min.insync.replicas=2"),
+                        "min.insync.replicas=2",
+                        "offsets.topic.replication.factor=5"),
                 file.pairs());
     }
 
@@ -130,11 +127,19 @@ class ShippedFileTest {
     @CsvSource(delimiter = '|', textBlock = """
         PRODUCER | spring.kafka.producer.properties.request.timeout.ms=1500 | Spring
         PRODUCER | reqeust.timeout.ms=1500                                  | Did you mean request.timeout.ms?
-        PRODUCER | request.required.acks=1                                  | Did you mean acks?
+        PRODUCER | request.required.acks=1                                  | librdkafka (request.required.acks)
         CONSUMER | {"session.timeout.ms": 6000}                             | JSON
         CONSUMER | session.timeout.ms=${SESSION}                            | session.timeout.ms
         PRODUCER | kafka.request.timeout.ms=1500                            | without a prefix
         PRODUCER | acks=2                                                   | acks
+        PRODUCER | transactional.id=orders-1                                | crash-test --scenario failover
+        PRODUCER | message.timeout.ms=60000                                 | crash-test --scenario failover
+        CONSUMER | sasl.mechanisms=PLAIN                                    | librdkafka
+        CONSUMER | partition.assignment.strategy=cooperative-sticky         | librdkafka
+        CONSUMER | partition.assignment.strategy=com.example.Own            | only Kafka's own classes
+        CONSUMER | %prod.mp.messaging.incoming.orders.topic=orders          | Quarkus
+        BROKER   | zookeeper.connect=localhost:2181                         | only KRaft
+        BROKER   | log.dirs=C:\\users\\me                                    | in line 1, a backslash
         BROKER   | KAFKA_BROKER_SESSION_TIMEOUT_MS=3000                     | environment variables
         BROKER   | broker.session.timeout.ms=3s                             | broker.session.timeout.ms
         """)
@@ -146,12 +151,35 @@ class ShippedFileTest {
     }
 
     @Test
+    void everyRefusedLineIsReportedAtOnce() {
+        String text = "lingr.ms=5\nreqeust.timeout.ms=1500\nretries=many\ntransactional.id=a\nacks=all\n";
+
+        String message =
+                assertThrows(Cli.Exit.class, () -> read(Kind.PRODUCER, text)).getMessage();
+
+        for (String name : List.of("lingr.ms", "reqeust.timeout.ms", "retries", "transactional.id")) {
+            assertTrue(message.contains(name), message);
+        }
+    }
+
+    @Test
+    void aLineThatWasPastedWithNoBreakSpacesIsRefused() {
+        String text = "node.id=1\n\u00a0\u00a0broker.session.timeout.ms=2000\n";
+
+        String message =
+                assertThrows(Cli.Exit.class, () -> read(Kind.BROKER, text)).getMessage();
+
+        assertTrue(message.contains("broker.session.timeout.ms has an invisible character"), message);
+    }
+
+    @Test
     void aPasswordOnItsOwnLineIsNotListedAsAName() throws IOException {
         ShippedFile file = read(
                 Kind.PRODUCER, "ssl.key.password=\n" + MarkedPassword.VALUE + "\neyJhbGci.eyJzdWIi.c2ln\nacks=all\n");
         String description = String.join("\n", file.describe(LabRun.messages("en")));
 
         assertTrue(description.contains("ssl.key.password"), description);
+        assertTrue(description.contains("line 2, line 3"), description);
         assertFalse(description.contains("eyJ"), description);
         MarkedPassword.assertAbsent(description, "The list");
     }

@@ -6,7 +6,10 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.OptionalInt;
 import java.util.function.DoubleUnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,6 +125,152 @@ class SloResultTest {
         journal.clientSettings = new ClientSettings(tuned, tuned);
 
         assertEquals(List.of(), settingsIn(judge(failover("pause", 2, 20, 40), "stall=5s")));
+    }
+
+    @Test
+    void theConnectionTimeoutIsBlamedOnlyIfConnectionsHung() throws Exception {
+        Optional<Map<String, String>> tuned = Optional.of(Map.of("request.timeout.ms", "1000"));
+        journal.clientSettings = new ClientSettings(tuned, tuned);
+        assertEquals(List.of(), settingsIn(judge(failover("pause", 2, 2.2, 12), "stall=5s")));
+
+        journal.hasSilentHost = true;
+        assertEquals(
+                List.of("consumers' socket.connection.setup.timeout.ms=10000"),
+                settingsIn(judge(failover("pause", 2, 2.2, 12), "stall=5s")));
+    }
+
+    @Test
+    void theSessionTimeoutOfDedicatedControllersIsTheirOwn() throws Exception {
+        journal.brokerSettings = Map.of("broker.session.timeout.ms", "2000");
+        journal.controllerSettings = Optional.of(Map.of());
+
+        SloResult result = judge(failover("kill", 9, 9.2, 9.3), "stall=5s");
+
+        assertEquals(List.of("nodes' broker.session.timeout.ms=9000"), settingsIn(result));
+        assertTrue(result.message().contains("the file of --controller-config"), result.message());
+    }
+
+    @Test
+    void anUnexplainedMissListsTheChangedSettingsOfItsSide() throws Exception {
+        journal.chosenNodeSettings = Map.of(
+                "controlled.shutdown.enable",
+                "false",
+                "log.retention.hours",
+                "1",
+                "num.io.threads",
+                "8",
+                "ssl.key.password",
+                "x");
+        journal.clientSettings = new ClientSettings(
+                Optional.of(Map.of("linger.ms", "5000")), Optional.of(Map.of("max.poll.records", "7")));
+
+        assertEquals(
+                "These settings differ from Kafka's defaults, and one of them may be the cause. The producer has"
+                    + " linger.ms=5000 (default 5). The nodes have controlled.shutdown.enable=false (default true).",
+                judge(failover("stop", 9, 9.2, 9.3), "stall=5s").details().getLast());
+        assertFalse(judge(failover("kill", 9, 9.2, 9.3), "stall=5s").message().contains("linger.ms"));
+    }
+
+    /** The node returns 41 s after the fault. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        2 | 3 | 42  | 42.1 | default.replication.factor=2, min.insync.replicas=2
+        3 | 1 | 2.2 | 42   | offsets.topic.replication.factor=1
+        3 | 3 | 42  | 42.1 | ''
+        2 | 1 | 9.2 | 9.3  | ''
+        """)
+    void tooFewReplicasAreBlamedIfTheStallLastsUntilTheNodeReturns(
+            int replicas, String offsetReplicas, double writes, double reads, String expected) throws Exception {
+        journal.topicReplicas = OptionalInt.of(replicas);
+        journal.brokerSettings = Map.of("min.insync.replicas", "2", "offsets.topic.replication.factor", offsetReplicas);
+
+        String message = judge(failover("kill", 2, writes, reads), "stall=5s").message();
+
+        assertEquals(
+                expected,
+                Pattern.compile("With (.*?), the loss of one broker")
+                        .matcher(message)
+                        .results()
+                        .map(found -> found.group(1))
+                        .collect(Collectors.joining("; ")),
+                message);
+    }
+
+    private static PlantedRun withFailedSend(String source, String error, String message) {
+        return failover("kill", 2, 2.2, 2.3)
+                .event(FAULT_AT + 1.5, source, "send-error", "seq", 99_999, "attempt", 1, "outcome", "failed")
+                .with(
+                        "topic",
+                        "critical_data",
+                        "partition",
+                        0,
+                        "latencyUs",
+                        1_000_000,
+                        "error",
+                        error,
+                        "message",
+                        message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        delivery.timeout.ms | 1500 | TimeoutException             | Expiring 1 record(s) | delivery.timeout.ms=1500 expired
+        retries             | 0    | NotLeaderOrFollowerException | Not the leader       | With retries=0
+        max.request.size    | 10   | RecordTooLargeException      | Too large            | max.request.size=10 (default
+        """)
+    void aRecordThatTheProducerGivesUpOnMissesTheObjective(
+            String name, String value, String error, String message, String advice) throws Exception {
+        journal.clientSettings = new ClientSettings(Optional.of(Map.of(name, value)), Optional.of(Map.of()));
+
+        SloResult result = judge(withFailedSend("resilient-producer", error, message), "stall=20s,all-writable=20s");
+
+        assertEquals(Result.FAIL, result.result());
+        assertTrue(result.message().contains("gave up on 1 record. "), result.message());
+        assertTrue(result.message().contains(advice), result.message());
+        String table = result.table.text(TerminalWidth.NO_LIMIT);
+        assertTrue(table.matches("(?s).*GIVEN UP +SLO\n1 .* 1 +missed\n.*"), table);
+    }
+
+    @Test
+    void aSendThatIsRepeatedIsNotGivenUp() throws Exception {
+        PlantedRun repeated = withFailedSend("resilient-producer", "TimeoutException", "Expiring");
+        repeated.ack(0, 10, 10.01).with("seq", 99_999, "offset", 0);
+
+        assertEquals(Result.PASS, judge(repeated, "stall=20s").result());
+        assertEquals(
+                Result.PASS,
+                judge(withFailedSend("witness", "NOT_LEADER", ""), "stall=20s").result());
+    }
+
+    @Test
+    void theStartOfTheGroupDoesNotCountUntilItHasSettled() throws Exception {
+        PlantedRun run = clients(0.1, _ -> 12).fault(20, 1, "stop").led(20.1, 0, 2, 4, 2, 3);
+        run.restored(45, 1).led(46, 0, 2, 4, 1, 2, 3);
+        assertEquals(Result.FAIL, judge(run, "stall=5s").result());
+
+        run.event(13, "lab", "group-settled", "group", "lab");
+        assertEquals(Result.PASS, judge(run, "stall=5s,slowest-record=5s").result());
+    }
+
+    @Test
+    void aGroupThatCouldNotCommitMissesTheObjectiveEvenIfItKeptReading() throws Exception {
+        journal.topicReplicas = OptionalInt.of(3);
+        journal.brokerSettings = Map.of("offsets.topic.replication.factor", "1");
+        journal.hasAbandonedWait = true;
+
+        SloResult result = judge(failover("kill", 2, 2.2, 2.3), "stall=20s");
+
+        assertEquals(Result.FAIL, result.result());
+        assertTrue(
+                result.message().matches("(?s)FAIL: the run missed stall=20s.*replication.factor=1,.*"),
+                result.message());
+    }
+
+    @Test
+    void noTimeoutIsBlamedBeforeTheRequestCanHaveExpired() throws Exception {
+        journal.hasSilentHost = true;
+
+        assertEquals(List.of(), settingsIn(judge(failover("pause", 2, 9, 9.1), "stall=5s")));
     }
 
     @Test

@@ -74,6 +74,7 @@
 //SOURCES ../lib/experiments/lab/LabPlan.java
 //SOURCES ../lib/experiments/lab/LabProducer.java
 //SOURCES ../lib/experiments/lab/LabReport.java
+//SOURCES ../lib/experiments/lab/LabResults.java
 //SOURCES ../lib/experiments/lab/LabRun.java
 //SOURCES ../lib/experiments/lab/LabScreen.java
 //SOURCES ../lib/experiments/lab/LabSettings.java

@@ -53,7 +53,7 @@ final class ChangedSettings {
     private static Optional<String> list(Kind kind, Map<String, String> settings, LabJournal run) {
         Properties properties = new Properties();
         properties.putAll(settings);
-        return kind.tuningIn(properties).entrySet().stream()
+        return ShippedFileReader.tuningIn(kind, properties).entrySet().stream()
                 .map(setting -> run.text("slo.changed.setting", setting.toString(), kind.defaultOf(setting.getKey())))
                 .reduce((first, second) -> first + ", " + second);
     }

@@ -133,7 +133,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         Properties effective = (Properties) cluster.session.client().clone();
         effective.put(AUTO_COMMIT, "false");
         effective.putAll(ClientHints.parse(options.commandProperties));
-        return Optional.of(ShippedFile.Kind.CONSUMER.tuningIn(effective));
+        return Optional.of(ShippedFileReader.tuningIn(ShippedFile.Kind.CONSUMER, effective));
     }
 
     private void beginOwn() throws Exception {

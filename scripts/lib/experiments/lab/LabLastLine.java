@@ -11,9 +11,9 @@ import scripts.lib.experiments.engine.ScenarioFailure;
 
 /** Words the last line of a lab run, and the explanations above it. */
 final class LabLastLine {
-    private final LabVerdict run;
+    private final LabResults run;
 
-    LabLastLine(LabVerdict run) {
+    LabLastLine(LabResults run) {
         this.run = run;
     }
 

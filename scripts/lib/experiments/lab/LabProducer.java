@@ -87,7 +87,7 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         Properties effective = shipped.over(cluster.session.client());
         effective.put("enable.idempotence", String.valueOf(ProducerFile.isIdempotent(effective, config.acks)));
         effective.put("acks", config.acks);
-        return Optional.of(ShippedFile.Kind.PRODUCER.tuningIn(effective));
+        return Optional.of(ShippedFileReader.tuningIn(ShippedFile.Kind.PRODUCER, effective));
     }
 
     private void beginOwn() throws Exception {

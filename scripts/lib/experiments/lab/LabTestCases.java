@@ -16,9 +16,9 @@ import scripts.lib.experiments.engine.ScenarioExpectations;
 
 /** Writes a lab run's results as JUnit test cases. */
 final class LabTestCases {
-    private final LabVerdict run;
+    private final LabResults run;
 
-    LabTestCases(LabVerdict run) {
+    LabTestCases(LabResults run) {
         this.run = run;
     }
 

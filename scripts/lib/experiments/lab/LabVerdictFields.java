@@ -9,9 +9,9 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /** Writes a lab run's results as the fields of verdict.json. */
 final class LabVerdictFields {
-    private final LabVerdict run;
+    private final LabResults run;
 
-    LabVerdictFields(LabVerdict run) {
+    LabVerdictFields(LabResults run) {
         this.run = run;
     }
 

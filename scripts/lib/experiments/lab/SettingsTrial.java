@@ -87,7 +87,7 @@ final class SettingsTrial {
 
         LocalNode voter = new LocalCluster(dataDir.get())
                 .node(cluster.roles().voters().iterator().next());
-        return Optional.of(ShippedFile.Kind.BROKER.tuningIn(LocalNode.properties(voter.settings)));
+        return Optional.of(ShippedFileReader.tuningIn(ShippedFile.Kind.BROKER, LocalNode.properties(voter.settings)));
     }
 
     /** Behind the forwarder of links, in a container or on another machine, the node's own queue is out of reach. */

@@ -46,17 +46,6 @@ record ShippedFile(
             return definition.get().configKeys();
         }
 
-        /** Returns the settings that tune this kind of program, without those that repeat Kafka's defaults. */
-        Map<String, String> tuningIn(Properties properties) {
-            Map<String, ConfigDef.ConfigKey> keys = keys();
-            Map<String, String> tuning = new ShippedFileReader(this, properties).applied();
-            tuning.entrySet().removeIf(setting -> {
-                ConfigDef.ConfigKey key = keys.get(setting.getKey());
-                return Objects.equals(key.defaultValue, ConfigDef.parseType(key.name, setting.getValue(), key.type));
-            });
-            return tuning;
-        }
-
         String defaultOf(String name) {
             ConfigDef.ConfigKey key = keys().get(name);
             return key.defaultValue instanceof List<?> list

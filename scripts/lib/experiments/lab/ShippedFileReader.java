@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
@@ -54,7 +55,7 @@ final class ShippedFileReader {
     private final List<String> problems = new ArrayList<>();
     private boolean needsService;
 
-    ShippedFileReader(Kind kind, Properties file) {
+    private ShippedFileReader(Kind kind, Properties file) {
         this.kind = kind;
         this.file = file;
         keys = kind.keys();
@@ -67,8 +68,14 @@ final class ShippedFileReader {
         }
     }
 
-    SortedMap<String, String> applied() {
-        return applied;
+    /** Returns the settings that tune this kind of program, without those that repeat Kafka's defaults. */
+    static Map<String, String> tuningIn(Kind kind, Properties properties) {
+        ShippedFileReader reader = new ShippedFileReader(kind, properties);
+        reader.applied.entrySet().removeIf(setting -> {
+            ConfigKey key = reader.keys.get(setting.getKey());
+            return Objects.equals(key.defaultValue, ConfigDef.parseType(key.name, setting.getValue(), key.type));
+        });
+        return reader.applied;
     }
 
     private void sort(ConfigKey key, String value) {

@@ -190,7 +190,7 @@ class ShippedFileTest {
         effective.putAll(Map.of("ssl.key.password", "secret", "acks", "all", "request.timeout.ms", "30000"));
         effective.put("linger.ms", "20");
 
-        assertEquals(Map.of("linger.ms", "20"), Kind.PRODUCER.tuningIn(effective));
+        assertEquals(Map.of("linger.ms", "20"), ShippedFileReader.tuningIn(Kind.PRODUCER, effective));
     }
 
     @ParameterizedTest
@@ -198,9 +198,9 @@ class ShippedFileTest {
     void theAdviceKnowsKafkasDefaults(GoverningSetting setting) {
         Properties properties = new Properties();
         properties.put(setting.key, String.valueOf(setting.defaultMs));
-        assertEquals(Map.of(), setting.owner.tuningIn(properties));
+        assertEquals(Map.of(), ShippedFileReader.tuningIn(setting.owner, properties));
 
         properties.put(setting.key, "7777");
-        assertEquals(Map.of(setting.key, "7777"), setting.owner.tuningIn(properties));
+        assertEquals(Map.of(setting.key, "7777"), ShippedFileReader.tuningIn(setting.owner, properties));
     }
 }

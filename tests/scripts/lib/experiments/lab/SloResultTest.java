@@ -214,9 +214,9 @@ class SloResultTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        delivery.timeout.ms | 1500 | TimeoutException             | Expiring 1 record(s) | delivery.timeout.ms=1500 expired
-        retries             | 0    | NotLeaderOrFollowerException | Not the leader       | With retries=0
-        max.request.size    | 10   | RecordTooLargeException      | Too large            | max.request.size=10 (default
+        delivery.timeout.ms | 1500 | TimeoutException             | Expiring 1 | delivery.timeout.ms=1500 expired
+        retries             | 0    | NotLeaderOrFollowerException | No leader  | With retries=0
+        max.request.size    | 10   | RecordTooLargeException      | Too large  | max.request.size=10 (default
         """)
     void aRecordThatTheProducerGivesUpOnMissesTheObjective(
             String name, String value, String error, String message, String advice) throws Exception {

@@ -366,6 +366,13 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>scripts/lib/experiments/drill</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>scripts/lib/experiments/engine</directory>
                   <targetPath>.</targetPath>
                   <includes>

@@ -161,6 +161,9 @@ public class CrashTest implements Callable<Integer> {
             return new Discovery(options, common, outDirectory()).run();
         }
         if (explore.isRequested()) {
+            Cli.require(
+                    !options.nodeFiles.hasAny(),
+                    "--explore can't use the files of the nodes. Pass their settings with --broker-property.");
             var setup = new Exploration.Setup(explore, Optional.ofNullable(seed), out, DataDirs.defaultDataDir(), "en");
             var trials = new CrashTrials(CrashTest::runTrial, common, options, outDirectory());
             return new Exploration(setup, junit, trials).run();

@@ -110,7 +110,7 @@ public class Outages implements Callable<Integer> {
             throw new Cli.Exit(
                     2, "No input was specified. Pass a run directory or event files, or pipe events to stdin.");
         }
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         List<String> damaged = new ArrayList<>();
         for (String file : files.isEmpty() ? List.of("-") : inputs()) {
             evidence.read(file).forEach(damage -> damaged.add(describe(damage, file)));

@@ -55,6 +55,7 @@
 //SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/parsed/EventParser.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/OffsetRanges.java

@@ -58,6 +58,7 @@
 //SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/parsed/EventParser.java
 //SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/ActiveFaults.java

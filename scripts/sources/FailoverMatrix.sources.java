@@ -50,7 +50,6 @@
 //SOURCES ../lib/experiments/matrix/Setting.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
-//SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducerFile.java
 //SOURCES ../lib/experiments/workload/UserGroup.java

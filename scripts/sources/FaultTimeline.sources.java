@@ -5,6 +5,9 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/events/Event.java
+//SOURCES ../lib/core/parsed/GroupEvent.java
+//SOURCES ../lib/core/parsed/LinkState.java
+//SOURCES ../lib/core/parsed/RunEvent.java
 //SOURCES ../lib/faults/model/ActiveFault.java
 //SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
@@ -30,7 +33,6 @@
 //SOURCES ../lib/faults/timeline/InjectedFault.java
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
-//SOURCES ../lib/faults/timeline/LinkState.java
 //SOURCES ../lib/faults/timeline/SignsOfLife.java
 //SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java

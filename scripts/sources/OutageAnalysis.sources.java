@@ -1,15 +1,13 @@
 // Generated for scripts/lib/analysis/outage/OutageAnalysis.java by './jbang format'. Do not edit.
 //SOURCES Outage.sources.java
 //SOURCES ../lib/analysis/events/Doubt.java
-//SOURCES ../lib/analysis/events/EventParser.java
 //SOURCES ../lib/analysis/events/FailedSends.java
+//SOURCES ../lib/analysis/events/GroupEvents.java
 //SOURCES ../lib/analysis/events/LineOrder.java
 //SOURCES ../lib/analysis/events/OlderEvents.java
 //SOURCES ../lib/analysis/events/RecordedSends.java
-//SOURCES ../lib/analysis/events/RunEvent.java
 //SOURCES ../lib/analysis/events/RunEvidence.java
 //SOURCES ../lib/analysis/outage/AbandonedRecords.java
-//SOURCES ../lib/analysis/outage/Division.java
 //SOURCES ../lib/analysis/outage/Elections.java
 //SOURCES ../lib/analysis/outage/Failover.java
 //SOURCES ../lib/analysis/outage/FaultStep.java
@@ -17,7 +15,6 @@
 //SOURCES ../lib/analysis/outage/GroupStalls.java
 //SOURCES ../lib/analysis/outage/IsrCounts.java
 //SOURCES ../lib/analysis/outage/LoadEstimate.java
-//SOURCES ../lib/analysis/outage/Moment.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageBuilder.java
 //SOURCES ../lib/analysis/outage/OutageFindings.java
@@ -27,11 +24,10 @@
 //SOURCES ../lib/analysis/outage/Spans.java
 //SOURCES ../lib/analysis/outage/TimeIndex.java
 //SOURCES ../lib/analysis/outage/Track.java
-//SOURCES ../lib/analysis/outage/Wait.java
 //SOURCES ../lib/analysis/outage/WatchersClock.java
 //SOURCES ../lib/analysis/outage/WriteFigures.java
 //SOURCES ../lib/analysis/outage/Writes.java
-//SOURCES ../lib/clients/group/GroupEvent.java
+//SOURCES ../lib/clients/group/ConsumerStallMeter.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/FilePart.java
@@ -39,7 +35,7 @@
 //SOURCES ../lib/core/cli/PipeLimitStream.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/parsed/EventParser.java
 //SOURCES ../lib/core/util/JsonText.java
 //SOURCES ../lib/core/writes/Coverage.java
-//SOURCES ../lib/core/writes/Stall.java
 //SOURCES ../lib/core/writes/StallMeter.java

@@ -1,7 +1,7 @@
 // Generated for scripts/ResilientConsumer.java by './jbang format'. Do not edit.
 //SOURCES OwnFiles.sources.java
 //SOURCES ../lib/clients/group/CatchUpWatch.java
-//SOURCES ../lib/clients/group/GroupEvent.java
+//SOURCES ../lib/clients/group/ConsumerStallMeter.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java
 //SOURCES ../lib/clients/group/GroupOffsets.java
@@ -19,6 +19,7 @@
 //SOURCES ../lib/clients/group/ShareMember.java
 //SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
+//SOURCES ../lib/clients/group/WaitingRecords.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/FilePart.java
 //SOURCES ../lib/core/cli/Jvm.java
@@ -31,5 +32,7 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/MemberEvent.java
+//SOURCES ../lib/core/parsed/GroupEvent.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/core/writes/Stall.java
 //SOURCES ../lib/options/clients/GroupOptions.java

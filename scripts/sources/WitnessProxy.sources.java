@@ -1,5 +1,7 @@
 // Generated for scripts/lib/clients/witness/WitnessProxy.java by './jbang format'. Do not edit.
 //SOURCES Cli.sources.java
+//SOURCES ../lib/clients/group/ConsumerStallMeter.java
+//SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/witness/AddressRewriter.java
 //SOURCES ../lib/clients/witness/Batch.java
 //SOURCES ../lib/clients/witness/CertificateGuard.java
@@ -10,16 +12,19 @@
 //SOURCES ../lib/clients/witness/FetchStart.java
 //SOURCES ../lib/clients/witness/FetchTracker.java
 //SOURCES ../lib/clients/witness/Frames.java
+//SOURCES ../lib/clients/witness/GroupProgress.java
 //SOURCES ../lib/clients/witness/GroupReads.java
 //SOURCES ../lib/clients/witness/GrowingRanges.java
 //SOURCES ../lib/clients/witness/InFlightBatch.java
 //SOURCES ../lib/clients/witness/LedgerLines.java
 //SOURCES ../lib/clients/witness/MetadataLookup.java
+//SOURCES ../lib/clients/witness/NodeImitation.java
 //SOURCES ../lib/clients/witness/Outcome.java
 //SOURCES ../lib/clients/witness/PendingRequest.java
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
+//SOURCES ../lib/clients/witness/ProxyPort.java
 //SOURCES ../lib/clients/witness/RequestCoverage.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
 //SOURCES ../lib/clients/witness/RequestPartitions.java
@@ -38,6 +43,7 @@
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/clients/witness/WitnessedStalls.java
+//SOURCES ../lib/cluster/network/PausedPorts.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
 //SOURCES ../lib/core/cli/EventSink.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
@@ -52,12 +58,14 @@
 //SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/os/TcpSockets.java
+//SOURCES ../lib/core/parsed/GroupEvent.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/core/writes/Coverage.java
 //SOURCES ../lib/core/writes/Stall.java
 //SOURCES ../lib/core/writes/StallMeter.java
+//SOURCES ../lib/faults/node/SilentHost.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java

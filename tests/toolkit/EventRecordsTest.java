@@ -39,11 +39,11 @@ import scripts.ResilientProducer;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.EventRecords;
-import scripts.lib.core.events.Event;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.SendErrorEvent;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
+import support.ParsedEvents;
 import support.Repository;
 
 /** Checks that the event records agree with their copies in the standalone scripts and with released event streams. */
@@ -192,7 +192,7 @@ class EventRecordsTest {
             }
 
             FaultTimeline timeline = new FaultTimeline();
-            timeline.accept(new Event(released));
+            timeline.accept(ParsedEvents.of(released));
 
             // The timeline has no use for the node's name and runtime, which the round trip above covers.
             int node = (Integer) released.get("node");

@@ -76,7 +76,7 @@ class SecretOptionsTest {
             "--scenario --preload --input-schema --output-schema RUN FILE",
             "It has a fixed syntax, without room for a password.",
             "--acks --kafka --lang --protocol --input-method --fault --heap --controller-heap --replica-assignment"
-                    + " --payload-delimiter --date-format --unit QUESTION=GUESS|FILE");
+                    + " --payload-delimiter --date-format --unit --slo QUESTION=GUESS|FILE");
 
     /** These arguments make a command fail before it starts a cluster. */
     private static final Map<String, String> EARLY_ENDS = Map.of(

@@ -41,7 +41,7 @@ public final class InputProgress {
 
     private long outputSize;
     private long lastOutputAtMs;
-    private long longestWaitMs;
+    private long longestHandlingDelayMs;
     private long longestCommitDelayMs;
 
     private InputProgress(
@@ -78,7 +78,7 @@ public final class InputProgress {
 
         int fed = inputs.count();
         if (handledPrefix < fed) {
-            longestWaitMs = Math.max(longestWaitMs, nowMs - inputs.timestampMs(handledPrefix));
+            longestHandlingDelayMs = Math.max(longestHandlingDelayMs, nowMs - inputs.timestampMs(handledPrefix));
         }
         if (committedPrefix < fed) {
             longestCommitDelayMs = Math.max(longestCommitDelayMs, nowMs - inputs.timestampMs(committedPrefix));
@@ -202,15 +202,9 @@ public final class InputProgress {
         return true;
     }
 
-    /** Returns the longest time that a record has waited to be handled since the previous call. */
-    public synchronized Duration takeLongestWait() {
-        Duration longest = Duration.ofMillis(longestWaitMs);
-        longestWaitMs = 0;
-        return longest;
-    }
-
-    public synchronized Duration longestWait() {
-        return Duration.ofMillis(longestWaitMs);
+    /** Returns the longest time from the feeding of a record to its handling so far. */
+    public synchronized Duration longestHandlingDelay() {
+        return Duration.ofMillis(longestHandlingDelayMs);
     }
 
     public synchronized void forgetCommitDelays() {

@@ -13,6 +13,7 @@ public final class RunState {
     public final Calls calls;
     public final InputSide input;
     public final AppTimeouts timeouts;
+    public final InputStalls stalls;
     public final StallExcuses excuses = new StallExcuses();
     public final Awaited awaited = new Awaited();
 
@@ -27,5 +28,6 @@ public final class RunState {
         this.calls = calls;
         this.input = input;
         timeouts = new AppTimeouts(plan, traffic, instances);
+        stalls = new InputStalls(input.progress, plan.header().sink());
     }
 }

@@ -61,13 +61,13 @@ public interface RunningApp {
     }
 
     default void startPeriod(String title) {
-        progress().takeLongestWait();
+        state().stalls.startPeriod();
         record(new Entry.PeriodStart(title, state().clock.now()));
     }
 
     /** @param isSettled true if no late output of this period can follow */
     default void endPeriod(boolean isSettled) throws InterruptedException {
-        long recoveryMs = progress().takeLongestWait().toMillis();
+        long recoveryMs = state().stalls.longestMs(state().clock.now().toEpochMilli());
         Map<String, Long> committed = state().input.topics().currentOffsets();
         record(new Entry.PeriodEnd(
                 feeder().count(),

@@ -36,6 +36,9 @@ public interface Finding {
         }
     }
 
+    /** Says what to change. The text names its own faults. */
+    record Advice(String text) implements Finding {}
+
     /** A sign of why the application didn't work. It is shown if the run is incomplete or has stalled. */
     record Clue(String text) implements Finding {}
 

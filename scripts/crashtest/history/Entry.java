@@ -220,6 +220,21 @@ public interface Entry {
     @Op("injected")
     record Injected(Instant at) implements Entry {}
 
+    /** The scenario is the failover drill. */
+    @Op("drill")
+    record Drill() implements Entry {}
+
+    /**
+     * The period's only fault was the failure of one node, and the application's longest stall lay in this range.
+     *
+     * @param stalledAt when the stall of {@code leastMs} began
+     * @param mostMs is empty if the application didn't recover while the node was down, or never did
+     * @param limitMs the value of --max-stall
+     */
+    @Op("node-failure")
+    record NodeFailure(int node, Instant stalledAt, long leastMs, Optional<Long> mostMs, Optional<Long> limitMs)
+            implements Entry {}
+
     /** The latest fault never fired. */
     @Op("missed")
     record Missed(String reason) implements Entry {}

@@ -77,6 +77,10 @@ public final class Evidence {
     @Op("call-site")
     public record CallSite(int number, Optional<String> line) implements Entry {}
 
+    /** Says why the failure of a node stalled the application for too long in these periods. */
+    @Op("stall-advice")
+    public record StallAdvice(List<Integer> periods, String text) implements Entry {}
+
     /** The application's log lines that contain a record's ID, and the first error after the record's fault. */
     @Op("log-excerpt")
     public record LogExcerpt(int input, List<String> lines, Optional<String> error) implements Entry {}

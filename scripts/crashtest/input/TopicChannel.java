@@ -34,6 +34,10 @@ import scripts.lib.core.cli.Session;
 
 /** Writes the input to Kafka. It chooses the partitions as Kafka's default partitioner does for a key. */
 public final class TopicChannel implements InputChannel {
+    /** With these, a client of crash-test follows a failover without a delay that would count as the application's. */
+    public static final Map<String, String> PROMPT_RETRIES =
+            Map.of("retry.backoff.max.ms", "100", "reconnect.backoff.max.ms", "100");
+
     private static final long NO_OFFSET = -1;
     private static final String TRANSACTIONAL_ID = "crash-test-input-transactions";
 
@@ -70,6 +74,7 @@ public final class TopicChannel implements InputChannel {
         // A broker that is still opening a partition may reject the first batch and accept the second. It then
         // rejects every retry of the first batch (KAFKA-15591).
         properties.put("max.in.flight.requests.per.connection", "1");
+        properties.putAll(PROMPT_RETRIES);
         producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     }
 

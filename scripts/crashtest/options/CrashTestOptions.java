@@ -78,6 +78,8 @@ public final class CrashTestOptions {
             "--compare",
             "--guarantee",
             "--max-stall",
+            "--broker-config",
+            "--controller-config",
             "--allow-rescue",
             "--fail-fast",
             "--replace",
@@ -116,9 +118,9 @@ public final class CrashTestOptions {
     @Option(
             names = "--scenario",
             paramLabel = "FILE|NAME",
-            description =
-                    "Inject the faults in this file, or in a built-in scenario: calls, dependencies, crash-points,"
-                            + " bad-records, all, or none, which only checks that the options fit the application.")
+            description = "Inject the faults in this file, or in a built-in scenario: failover, calls, dependencies,"
+                    + " crash-points, bad-records, all, or none, which only checks that the options fit the"
+                    + " application.")
     public String scenario;
 
     @HelpLayout.Group("Input options")
@@ -207,8 +209,10 @@ public final class CrashTestOptions {
     @Option(
             names = "--max-stall",
             paramLabel = "DURATION",
-            description = "Fail if a partition makes no progress for this long after a fault has ended. An instance"
-                    + " that stops working without exiting is then no longer restarted.")
+            description =
+                    "Fail if a partition stalls for this long. For the failure of one node, the time counts from the"
+                            + " start of the fault, and otherwise from its end. An instance that stops working without"
+                            + " exiting is then no longer restarted.")
     Duration maxStall;
 
     @Option(
@@ -220,9 +224,10 @@ public final class CrashTestOptions {
     @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
-            description = "With 'fast' (the default), the brokers detect failures sooner, and crash-test ends the group"
-                    + " session and the transactions of a dead instance. With 'default', it waits for Kafka's"
-                    + " timeouts.")
+            description =
+                    "With 'fast' (the default, except in the failover drill), the brokers detect failures sooner, and"
+                        + " crash-test ends the group session and the transactions of a dead instance. With 'default',"
+                        + " it waits for Kafka's timeouts.")
     public Timeouts timeouts;
 
     @HelpLayout.Group("Cluster options")
@@ -233,7 +238,10 @@ public final class CrashTestOptions {
     public String kafka;
 
     @Mixin
-    BrokerPropertyOption brokerProperties = new BrokerPropertyOption();
+    public BrokerPropertyOption brokerProperties = new BrokerPropertyOption();
+
+    @Mixin
+    public NodeFiles nodeFiles = new NodeFiles();
 
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec;
@@ -320,6 +328,7 @@ public final class CrashTestOptions {
     }
 
     public void rejectUnused() {
+        nodeFiles.rejectLabOptions();
         boolean hasOnlySink = outputs.isEmpty() && outputCommand != null;
         if (hasOnlySink && idInHeader != null && input.files.isEmpty()) {
             throw Cli.unusedOption("--id-in-header", "the lines of --output-command have no headers");
@@ -334,8 +343,8 @@ public final class CrashTestOptions {
     /** An older JBang expands @FILE in place, so the options after such a file end up in its command. */
     public Optional<String> findMisplacedOption() {
         return command.stream()
-                .filter(word ->
-                        word.matches("--(scenario|guarantee|compare|explore|dependency|max-stall|instances|junit)"))
+                .filter(word -> word.matches(
+                        "--(scenario|guarantee|compare|explore|dependency|max-stall|broker-config|instances|junit)"))
                 .findFirst()
                 .map(option -> "Warning: " + option + " comes after '--', so it went to the application. If it is meant"
                         + " for crash-test, put it before '--', and write @@FILE instead of any @FILE.");
@@ -392,7 +401,8 @@ public final class CrashTestOptions {
     /** Returns the files that the run reads, as far as they could be the results of an earlier run. */
     public List<Path> sourceFiles() {
         Stream<Path> scenarioFile = Stream.ofNullable(scenario).map(Path::of);
-        return Stream.concat(scenarioFile, input.files.stream())
+        return Stream.of(scenarioFile, input.files.stream(), nodeFiles.paths())
+                .flatMap(files -> files)
                 .filter(Files::exists)
                 .toList();
     }

@@ -46,6 +46,7 @@ record CrashTestCases(Judgement judgement, CrashResult result, Path report) {
             }
             period.end().ifPresent(end -> junit.setDuration(test, Duration.between(period.start.at(), end.at())));
         }
+        result.sections().forEach(section -> section.addTo(junit));
         junit.setOutput(withLinks(Stream.of(Stream.of(lastLine), warnings(), tables(), untested())));
     }
 

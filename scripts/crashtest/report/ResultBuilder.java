@@ -98,7 +98,11 @@ public final class ResultBuilder {
         Stream<Explanation> clues = judgement.all(Finding.Clue.class).stream()
                 .filter(clue -> needsDiagnosis())
                 .map(clue -> Explanation.of(clue.text()));
-        return Stream.concat(explanations.stream(), clues).toList();
+        Stream<Explanation> advice =
+                judgement.all(Finding.Advice.class).stream().map(found -> Explanation.of(found.text()));
+        return Stream.of(explanations.stream(), advice, clues)
+                .flatMap(findings -> findings)
+                .toList();
     }
 
     private List<String> notes() {

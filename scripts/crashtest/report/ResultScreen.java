@@ -42,7 +42,7 @@ record ResultScreen(CrashResult result, int width) {
 
     private List<String> tables() {
         List<String> paragraphs = new ArrayList<>();
-        if (!result.rows().isEmpty()) {
+        if (!result.rows().isEmpty() && !isCoveredBySection()) {
             boolean isPiped = width == TerminalWidth.NO_LIMIT;
             List<List<String>> rows = isPiped ? ResultTexts.tableOfNumbers(result) : ResultTexts.table(result);
             int noteColumn = rows.get(0).indexOf(ResultTexts.NOTE_HEADING);
@@ -53,10 +53,18 @@ record ResultScreen(CrashResult result, int width) {
             ResultTexts.describeOutputs(result).map(this::wrap).ifPresent(paragraphs::add);
         }
         for (Section section : result.sections()) {
-            paragraphs.add(table(section.table(), column -> true));
+            paragraphs.add(table(section.table(), section::isLeftAligned));
             paragraphs.add(section.legend().stream().map(this::wrap).collect(Collectors.joining("\n")));
         }
         return paragraphs;
+    }
+
+    /** The general table is needless if it has only zeros, and no fault that was skipped or didn't end. */
+    private boolean isCoveredBySection() {
+        return result.sections().stream().anyMatch(Section::coversAllFaults)
+                && result.rows().stream()
+                        .allMatch(row -> !row.counts().isEmpty() && row.reason().isEmpty())
+                && result.differences().values().stream().allMatch(tally -> tally.total() == 0);
     }
 
     private List<String> remarks() {

@@ -12,6 +12,7 @@ import scripts.crashtest.faults.AppTraits;
 import scripts.crashtest.faults.Family;
 import scripts.crashtest.faults.Step;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.faults.model.Typos;
 
 /** A scenario that --scenario accepts by name. Its steps depend on the application. */
@@ -54,6 +55,10 @@ record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps) {
                             + " The built-in scenarios are " + String.join(", ", names) + ".");
         }
         return named.filter(scenario -> !file.exists() || file.isDirectory());
+    }
+
+    boolean isDrill() {
+        return name.equals(LabScenario.FAILOVER);
     }
 
     /** Returns the most steps that the application can get, whatever its traffic turns out to be. */

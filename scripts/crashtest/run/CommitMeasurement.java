@@ -39,7 +39,7 @@ record CommitMeasurement(Stage stage) {
                     () -> stage.traffic.commitsOffsetsOfAll(stage.plan.input().topicNames()));
         }
         stage.timeouts.setUsualDelay(
-                stage.traffic.commitsOffsets() ? measureCommitDelay() : stage.progress.longestWait());
+                stage.traffic.commitsOffsets() ? measureCommitDelay() : stage.progress.longestHandlingDelay());
     }
 
     /** With auto.offset.reset=latest, a restart would skip the records of a partition that has no commit yet. */

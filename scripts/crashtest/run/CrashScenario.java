@@ -1,6 +1,7 @@
 package scripts.crashtest.run;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -18,15 +19,21 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.drill.ShippedCluster;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.Fault;
 
 /** The faults of a crash test: built-in ones, or those in the user's file. */
 final class CrashScenario {
     private static final List<String> LAB_KEYWORDS = List.of("probe", "transaction");
+
+    /** The drill shortens no timeout, and keeps the lab's rate even while the application stalls. */
+    static final ScenarioSettings DRILL_SETTINGS = ScenarioSettings.of(Map.of("timeouts", "default", "rate", "50"));
 
     final LabScenario parsed;
 
@@ -44,18 +51,20 @@ final class CrashScenario {
     static CrashScenario of(BuiltInScenario name, List<Step> steps, Messages words) {
         String text =
                 steps.stream().map(step -> String.join("\n", step.lines())).collect(Collectors.joining("\n\n"));
+        String settings = name.isDrill() ? DRILL_SETTINGS.toText() + "\n" : "";
         CrashScenario scenario =
-                new CrashScenario(name.name(), text.lines().toList(), true, words, ClusterRoles.CLASSIC);
+                new CrashScenario(name.name(), (settings + text).lines().toList(), true, words, ClusterRoles.CLASSIC);
         scenario.parsed.requireValid();
         return scenario;
     }
 
     /** Reads the user's file. The caller must call {@link #requireValid}. */
-    static CrashScenario read(String file, Messages words) {
+    static CrashScenario read(String file, ShippedCluster shipped, Messages words) {
         List<String> lines = LabScenario.readLines(file);
         CrashScenario classic = new CrashScenario(file, lines, false, words, ClusterRoles.CLASSIC);
-        ClusterRoles roles = ProcessCluster.rolesOf(
-                classic.parsed.settings.clusterRequest(null).toOptions().make());
+        ClusterRoles roles = ProcessCluster.rolesOf(shipped.topology(classic.parsed.settings.clusterRequest(null))
+                .toOptions()
+                .make());
 
         CrashScenario scenario = new CrashScenario(file, lines, false, words, roles);
         scenario.parsed.checkNodes(roles);
@@ -77,6 +86,14 @@ final class CrashScenario {
         if (!isBuiltIn && faultCount() == 0) {
             throw new Cli.Exit(Cli.USAGE, parsed.name + ": The scenario has no fault. Add a step such as 'crash app'.");
         }
+    }
+
+    boolean isDrill() {
+        return isBuiltIn && parsed.name.equals(LabScenario.FAILOVER);
+    }
+
+    boolean pausesNodes() {
+        return faults().anyMatch(action -> action.fault().orElseThrow().effect == Fault.Effect.UNRESPONSIVE);
     }
 
     int neededRecords() {
@@ -178,6 +195,6 @@ final class CrashScenario {
         return lines.stream()
                 .skip(start)
                 .takeWhile(line -> !line.isEmpty())
-                .collect(Collectors.joining("\n", "", "\n"));
+                .collect(Collectors.joining("\n", isDrill() ? DRILL_SETTINGS.toText() : "", "\n"));
     }
 }

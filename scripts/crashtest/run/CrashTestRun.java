@@ -25,6 +25,7 @@ import scripts.crashtest.history.HistoryFile;
 import scripts.crashtest.options.CrashTestOptions;
 import scripts.crashtest.report.CrashReport;
 import scripts.crashtest.report.CrashVerdict;
+import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.cluster.embedded.DataDirs;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
@@ -34,6 +35,8 @@ import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.drill.SettingsTrial;
+import scripts.lib.experiments.drill.ShippedCluster;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.RecordedRun;
@@ -59,12 +62,15 @@ public final class CrashTestRun extends RecordedRun {
     private final Optional<Path> runningCluster;
     private final boolean keepsCluster;
     private final CrashVerdict verdict = new CrashVerdict();
-    private final Messages words = LabJournal.messages("en");
+    private final Messages words = LabJournal.messages("en", SettingsTrial.MESSAGES);
 
     private AppSetup setup;
     private Optional<BuiltInScenario> builtIn;
     private CrashScenario scenario;
-    private Timeouts timeouts;
+    private Timeouts nodeTimeouts;
+    private ShippedCluster shipped;
+    private ClusterRequest request;
+    private Optional<ServiceDrill> drill = Optional.empty();
     private InputThrottle.Rate rate;
     private HistoryFile history;
     private CrashWorkload workload;
@@ -103,12 +109,17 @@ public final class CrashTestRun extends RecordedRun {
     protected void prepare() throws Exception {
         options.validate();
         builtIn = BuiltInScenario.of(options.scenario);
-        Optional<CrashScenario> own =
-                builtIn.isPresent() ? Optional.empty() : Optional.of(CrashScenario.read(options.scenario, words));
-        ScenarioSettings declared = own.map(file -> file.parsed.settings).orElseGet(ScenarioSettings::new);
-        timeouts = Objects.requireNonNullElse(
+        shipped = options.nodeFiles.read(options.brokerProperties.values);
+        Optional<CrashScenario> own = builtIn.isPresent()
+                ? Optional.empty()
+                : Optional.of(CrashScenario.read(options.scenario, shipped, words));
+        ScenarioSettings declared = own.map(file -> file.parsed.settings)
+                .orElseGet(() -> builtIn.get().isDrill() ? CrashScenario.DRILL_SETTINGS : new ScenarioSettings());
+        Timeouts timeouts = Objects.requireNonNullElse(
                 options.timeouts,
                 declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
+        // Short timeouts would be settings that the user doesn't ship.
+        nodeTimeouts = options.nodeFiles.hasAny() && options.timeouts == null ? Timeouts.DEFAULT : timeouts;
         for (String setting : List.of("acks", "records")) {
             if (declared.get(setting).isPresent()) {
                 common.warnAboutScenarioSetting(setting, "it applies only to lab");
@@ -126,25 +137,39 @@ public final class CrashTestRun extends RecordedRun {
 
         scenario = own.orElseGet(
                 () -> CrashScenario.of(builtIn.get(), builtIn.get().possibleSteps(setup.run()), words));
-        ClusterRequest request = declared.clusterRequest(options.kafka);
+        if (scenario.isDrill()) {
+            shipped.requireSpareVoter();
+        }
+        request = shipped.topology(declared.clusterRequest(options.kafka));
         scenario.requireValid(setup, request.toOptions().make(), common);
         requireEnoughInput();
 
-        open(
-                newFolder(),
-                words,
-                () -> newCluster(request),
-                List.of(""),
-                setup.run().topics());
+        open(newFolder(), words, this::newCluster, List.of(""), setup.run().topics());
         journal.mute();
         journal.source = "crash-test";
         history = new HistoryFile(folder.file(""), Families.CODEC, common.secrets);
         history.accept(setup.run().header());
+        if (scenario.isDrill()) {
+            history.accept(new Entry.Drill());
+        }
+        if (isUsersCluster() || setup.run().limits().maxStall().isPresent()) {
+            drill = Optional.of(new ServiceDrill(rig, history));
+        }
         options.findMisplacedOption().ifPresent(warning -> {
             common.say("%s", warning);
             history.accept(new Entry.Note(warning));
         });
         options.input.remarks.forEach(remark -> history.accept(new Entry.Note(remark)));
+    }
+
+    /** Returns true if the cluster stands for the user's own, so that it gets no settings that save CPU time. */
+    private boolean isUsersCluster() {
+        return scenario.isDrill() || options.nodeFiles.hasAny();
+    }
+
+    private BrokerProperties brokerProperties() {
+        int brokers = request.toOptions().make().brokers().size();
+        return isUsersCluster() ? shipped.properties(brokers) : options.effectiveBrokerProperties();
     }
 
     private void requireEnoughInput() {
@@ -175,16 +200,16 @@ public final class CrashTestRun extends RecordedRun {
 
     private ProcessCluster joinCluster(Path dataDir) {
         var settings = new ExperimentCluster.Settings(
-                RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, folder.absolute());
+                RuntimeKind.EMBEDDED, Optional.of(nodeTimeouts), dataDir, null, null, folder.absolute());
         return new ProcessCluster(settings, Set.copyOf(setup.run().topics()), common, words);
     }
 
-    private ProcessCluster newCluster(ClusterRequest request) throws Exception {
+    private ProcessCluster newCluster() throws Exception {
         ProcessCluster planned = runningCluster.isPresent()
                 ? joinCluster(runningCluster.get())
-                : PrivateCluster.in(clustersDirectory(), timeouts, folder.absolute(), common, words);
+                : PrivateCluster.in(clustersDirectory(), nodeTimeouts, folder.absolute(), common, words);
         planned.require(request);
-        planned.brokerProperties = options.effectiveBrokerProperties();
+        planned.brokerProperties = brokerProperties();
         if (scenario.parsed.needsLinks(RuntimeKind.EMBEDDED)) {
             planned.needLinks();
         }
@@ -195,6 +220,9 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     protected void onClusterUp() throws Exception {
+        if (drill.isPresent()) {
+            drill.get().adopt(cluster, options.nodeFiles.files(), shipped).forEach(surroundings()::say);
+        }
         SetupReporter.report(journal, scenario.parsed, cluster, rate.perSecond());
     }
 
@@ -202,7 +230,12 @@ public final class CrashTestRun extends RecordedRun {
     protected void setUp() throws Exception {
         Cli.Common connection = common.forStep("crash-test", common.err, journal::record);
         var directories = new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
-        AppSession session = new AppSession(setup, connection, directories, history);
+        AppSession session = new AppSession(
+                setup,
+                connection,
+                directories,
+                history,
+                new AppSession.Nodes(cluster.pausedPorts, drill.isPresent() && scenario.pausesNodes()));
         workload = new CrashWorkload(new PeriodLoop(new LiveApp(session), scenario, rate, surroundings()), session);
         rig.watch().awaitInSync();
         rig.watch().poll(ClusterWatch.Pace.IDLE);
@@ -223,6 +256,19 @@ public final class CrashTestRun extends RecordedRun {
                 return Stream.ofNullable(rig.watch().latest())
                         .flatMap(snapshot -> snapshot.nodes().values().stream())
                         .anyMatch(port -> port != Snapshot.Port.ANSWERS);
+            }
+
+            @Override
+            public boolean hasSpareNode() {
+                return rig.faults().missing().size() == 1
+                        && rig.faults().hasMajority()
+                        && cluster.roles().brokers().size() > 1;
+            }
+
+            @Override
+            public Optional<Duration> limitOfClientWaits() {
+                return drill.flatMap(
+                        each -> each.limitOfClientWaits(setup.run().limits().maxStall()));
             }
 
             @Override
@@ -285,12 +331,12 @@ public final class CrashTestRun extends RecordedRun {
         Cli.Common silent = common.forStep("crash-test", ExperimentCluster.quiet(), event -> {});
         PrivateCluster reference = PrivateCluster.in(
                 dataDir.resolveSibling(dataDir.getFileName() + "-reference"),
-                timeouts,
+                nodeTimeouts,
                 folder.absolute(),
                 silent,
                 words);
-        reference.require(scenario.parsed.settings.clusterRequest(options.kafka));
-        reference.brokerProperties = options.effectiveBrokerProperties();
+        reference.require(request);
+        reference.brokerProperties = brokerProperties();
         return reference;
     }
 
@@ -328,6 +374,8 @@ public final class CrashTestRun extends RecordedRun {
         List<String> log = List.of();
         if (workload != null) {
             log = ending == Entry.Ending.COMPLETE ? log : workload.session().describeLog();
+            workload.loop().recordUnfinishedFailure();
+            drill.ifPresent(each -> each.recordAdvice(folder.file("events.jsonl"), workload.session()));
             recordEvidence(workload.session());
             workload.abort();
             problem = problem.filter(reason -> !workload.loop().isEndExplained());

@@ -1,6 +1,7 @@
 package scripts.crashtest.run;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -61,6 +62,12 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         /** Returns true if a node doesn't answer, as when it has only just been restarted. This must be thread-safe. */
         boolean isNodeDown();
 
+        /** Returns true if the cluster is meant to work without the nodes that are broken now. */
+        boolean hasSpareNode();
+
+        /** Returns how long to wait for the application during a fault, if it can't recover before that ends. */
+        Optional<Duration> limitOfClientWaits();
+
         /** Is called at each fault. The cluster needs close watching only if the fault hits it. */
         void watchCluster(boolean isClosely);
 
@@ -75,6 +82,11 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         /** Finding a node can take a second, so a fault on the cluster is recorded only once it has hit. */
         boolean isClusterFaultPending;
+
+        /** Is present from just before the period's first fault, if that hits a node and none follows. */
+        Optional<Instant> nodeHitAt = Optional.empty();
+
+        Optional<NodeFailure> failure = Optional.empty();
 
         OpenPeriod(Hook awaited) {
             this.awaited = awaited;
@@ -196,7 +208,10 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     }
 
     private void close() throws Exception {
-        app.endPeriod(drain.settleIfRecordsAreEqual());
+        boolean isSettled = drain.settleIfRecordsAreEqual();
+        period.failure.ifPresent(failure -> failure.record(false));
+        app.endPeriod(isSettled);
+        endNodeFailure();
         injectors.values().forEach(Injector::onPeriodEnd);
         period.awaited.close();
         period = null;
@@ -206,6 +221,19 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             CrashResult soFar = ResultBuilder.from(Families.judge(app.history()));
             surroundings.say("  " + ResultTexts.describeLastRow(soFar));
             hasFailed = soFar.verdict() == Result.FAIL;
+        }
+    }
+
+    private void endNodeFailure() {
+        period.failure.ifPresent(NodeFailure::close);
+        period.failure = Optional.empty();
+    }
+
+    /** Records the stall of a period that the end of the run has cut short. This may be called more than once. */
+    void recordUnfinishedFailure() {
+        if (period != null) {
+            period.failure.ifPresent(failure -> failure.record(true));
+            endNodeFailure();
         }
     }
 
@@ -283,6 +311,11 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         period.hasCaughtUp = false;
         period.isClusterFaultPending = isClusterHit;
+
+        endNodeFailure();
+        boolean isJudged = scenario.isDrill() || state.plan.limits().maxStall().isPresent();
+        period.nodeHitAt =
+                Optional.of(state.clock.now()).filter(_ -> isJudged && isFirst && NodeFailure.isKind(action));
         if (!action.affectsApp() && !isClusterHit) {
             app.record(new Entry.Injected(state.clock.now()));
         }
@@ -309,6 +342,13 @@ final class PeriodLoop implements StepListener, Reading, Writing {
             period.isClusterFaultPending = false;
             app.record(new Entry.Injected(state.clock.now()));
         }
+        if (injection.nodes().size() == 1 && surroundings.hasSpareNode() && period.failure.isEmpty()) {
+            period.failure = period.nodeHitAt.map(
+                    start -> new NodeFailure(app, injection.nodes().getFirst(), start));
+        } else {
+            endNodeFailure();
+        }
+
         injectors.values().forEach(Injector::onInjected);
         stallLimitSuspension.close();
         impact.onHit();
@@ -341,6 +381,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     private void finishPeriod() throws Exception {
         awaitCaughtUp(null);
+        period.failure.ifPresent(NodeFailure::onOver);
         drain.drain();
         if (app.progress().output.isKeyed() && !isLastingFaultActive()) {
             stage.keyUpdates.feedBurst();
@@ -375,7 +416,14 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
             // An application may commit only after a number of records, so it catches up at the full rate.
             try (Hook fullRate = impact.prolong()) {
-                drain.awaitCaughtUp();
+                if (period.failure.isPresent() && surroundings.isFaultActive()) {
+                    period.failure
+                            .get()
+                            .awaitRecovery(surroundings.limitOfClientWaits().orElseGet(state.timeouts::patience));
+                } else {
+                    period.failure.ifPresent(NodeFailure::onOver);
+                    drain.awaitCaughtUp();
+                }
             }
             period.hasCaughtUp = !isLastingFaultActive();
         }
@@ -392,6 +440,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         injectors.values().forEach(Injector::stop);
         suspendStallLimit();
         if (period != null) {
+            recordUnfinishedFailure();
             app.tryReread();
             return;
         }

@@ -87,6 +87,29 @@ class CrashTestExampleTest {
         assertReportFollowsTheHistory(run);
     }
 
+    /** The example keeps Kafka's request timeout of 30 s, and the brokers fail over within 5 s. */
+    @Tag("nightly")
+    @Test
+    void theDrillFailsOnlyTheSilentNodesOfAServiceWithKafkasDefaults() throws Exception {
+        Path junit = directory.resolve("junit.xml");
+        Path brokers = Repository.ROOT.resolve("examples/failover/broker.properties");
+        List<String> options = List.of(
+                "--scenario", "failover", "--max-stall", "20s", "--broker-config", "" + brokers, "--junit", "" + junit);
+
+        CrashTestOutcome run = run(options);
+
+        run.exits(Cli.ANOMALY);
+        assertEquals(0, run.verdict().whole("lost"));
+        assertEquals(
+                "pass pass fail ".repeat(3).strip(),
+                run.verdict().objects("nodeFailures").stream()
+                        .map(fault -> fault.text("result"))
+                        .collect(Collectors.joining(" ")),
+                run.text());
+        assertTrue(run.text().contains("`request.timeout.ms`"), run.text());
+        assertTrue(Files.readString(junit).contains("stall=20s, service (Pause the active controller)"));
+    }
+
     @Tag("nightly")
     @Test
     void passesTheCorrectVersionThroughCrashesAndRebalances() throws Exception {

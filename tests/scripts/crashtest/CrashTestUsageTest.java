@@ -49,6 +49,8 @@ class CrashTestUsageTest {
         -- sh | Specify where the application writes
         --output in -- sh | appears twice
             --output out --create-topic out -- sh | appears twice
+        --output out --slo stall=10s -- sh | --max-stall
+        --output out --broker-config missing.properties -- sh | missing.properties
         --output out --seed 1 -- sh | Add --explore
         --output out --explore 1m --keep -- sh | Remove either --explore or --keep
         --explore 1m -- sh | Specify where the application writes

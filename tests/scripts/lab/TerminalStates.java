@@ -20,6 +20,7 @@ import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.lab.LabScreen;
 import scripts.lib.experiments.lab.PlantedLabResult;
 import scripts.lib.steps.watchisr.Snapshot;
+import support.ParsedEvents;
 import support.PlantedRun;
 
 /**
@@ -88,9 +89,9 @@ public final class TerminalStates {
         String phase = language.equals("ru")
                 ? "\u041e\u0442\u043a\u0430\u0437 \u043a\u043e\u043d\u0442\u0440\u043e\u043b\u043b\u0435\u0440\u0430"
                 : "Kill the active controller";
-        screen.seen(Map.of("type", "phase", "phase", phase, "state", "start"));
-        screen.seen(Map.of("type", "ack", "records", 10));
-        screen.seen(Map.of("type", "fault"));
+        screen.seen(ParsedEvents.of(Map.of("type", "phase", "phase", phase, "state", "start")));
+        screen.seen(ParsedEvents.of(Map.of("type", "ack", "records", 10)));
+        screen.seen(ParsedEvents.of(Map.of("type", "fault")));
     }
 
     private static Snapshot snapshot(Snapshot.Quorum quorum, Map<Integer, Snapshot.Port> failedPorts) {

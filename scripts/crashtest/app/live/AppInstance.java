@@ -19,6 +19,7 @@ import scripts.crashtest.history.Entry;
 import scripts.crashtest.input.HttpInput;
 import scripts.crashtest.logs.LogFile;
 import scripts.crashtest.stacks.ThreadState;
+import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Program;
@@ -199,6 +200,10 @@ final class AppInstance implements Instance {
     @Override
     public boolean awaitMomentBetweenCommits(double fraction, Duration timeout) throws InterruptedException {
         return traffic.commitGaps.awaitMoment(fraction, timeout);
+    }
+
+    List<Client> namedClients() {
+        return proxy.namedClients();
     }
 
     boolean usesProxy() {

@@ -24,12 +24,15 @@ import scripts.crashtest.input.HttpChannel;
 import scripts.crashtest.input.InputFeeder;
 import scripts.crashtest.input.TopicChannel;
 import scripts.crashtest.output.OutputRecorder;
+import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.cluster.network.PausedPorts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.drill.ServiceAdvice;
 import scripts.lib.faults.wire.WireFaults;
 
 /** The application on one cluster, together with the threads that feed it, supervise it and read its output. */
@@ -60,6 +63,8 @@ public final class AppSession {
     final ConnectionGuard guard;
     final FirstRecords firstRecords;
 
+    private final PausedPorts pausedPorts;
+    private final OwnRoute route;
     private final AppOffsets offsets;
     private final KafkaFuture<?> groupCoordinators;
     private final AppInstance.Context context;
@@ -73,17 +78,28 @@ public final class AppSession {
     /** Is null until the session has started. */
     private RunningApp app;
 
+    /** @param hidesPauses true if the stalls during a pause are measured */
+    public record Nodes(PausedPorts paused, boolean hidesPauses) {}
+
+    /** Creates a session whose cluster gets no faults. */
+    public AppSession(AppSetup setup, Session connection, AppDirectories directories, HistoryFile history)
+            throws Exception {
+        this(setup, connection, directories, history, new Nodes(new PausedPorts(), false));
+    }
+
     /**
      * Creates the topics, but doesn't start the application yet.
      *
      * @param connection reaches the cluster, and receives the events
      */
-    public AppSession(AppSetup setup, Session connection, AppDirectories directories, HistoryFile history)
+    public AppSession(AppSetup setup, Session connection, AppDirectories directories, HistoryFile history, Nodes nodes)
             throws Exception {
         this.setup = setup;
         this.connection = connection;
         this.history = history;
-        admin = connection.lastingAdmin();
+        pausedPorts = nodes.paused;
+        route = new OwnRoute(connection, Optional.of(pausedPorts).filter(_ -> nodes.hidesPauses));
+        admin = route.connection.lastingAdmin();
         topicRequests = new TopicRequests(admin);
         groupCoordinators = Coordinators.startGroups(admin);
         int partitionCount = createTopics();
@@ -102,7 +118,7 @@ public final class AppSession {
         offsets = new AppOffsets(admin, traffic, setup.plan().topicNames());
 
         InputTable inputs = new InputTable();
-        inputTopics = new TopicChannel(setup.plan(), partitionCount, connection, inputs, history);
+        inputTopics = new TopicChannel(setup.plan(), partitionCount, route.connection, inputs, history);
         requests = setup.plan()
                 .http()
                 .map(http -> new HttpChannel(setup.plan(), inputs, history, instances::readyNumbers, setup.secrets()));
@@ -122,10 +138,12 @@ public final class AppSession {
                 new Calls(new WireFaults(connection)),
                 new RunState.InputSide(feeder, topics, progress));
 
+        state.stalls.useDeliveries(index -> traffic.isDelivered(inputs.partition(index), inputs.offset(index)));
         // This must precede the faults' interceptors, so that the commit that triggers a crash is still delivered.
         state.calls.intercept(instances::discardIfCallerDies);
 
-        outputTopics = new OutputTopics(connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
+        outputTopics =
+                new OutputTopics(route.connection, inputTopics.partitionsOf(setup.outputTopics()), output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand().map(command -> new SinkCommand(services, policy, output));
         AppEnvironment environment = new AppEnvironment(setup.launcher().command);
@@ -165,6 +183,19 @@ public final class AppSession {
     /** With HTTP input, the run doesn't wait for the application's own consumers, so this is known only at the end. */
     public boolean hasLateConsumerAtLatest() {
         return setup.plan().isHttp() && traffic.startsAtLatest();
+    }
+
+    /** Returns the application's clients that have named their library. */
+    public List<Client> namedClients() {
+        return instances.all().stream()
+                .flatMap(instance -> instance.namedClients().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the requests that have waited long for a broker. */
+    public List<ServiceAdvice.LongWait> longWaits() {
+        return List.copyOf(traffic.longWaits);
     }
 
     public Evidence.LogExcerpt quoteLog(int input) {
@@ -224,6 +255,7 @@ public final class AppSession {
         diagnosis = Optional.of(new AppDiagnosis(setup, state, traffic, topicRequests, first));
         tasks.run(diagnosis.get()::watch);
         tasks.run(app.feeder()::run);
+        tasks.run(this::followOffsets);
         tasks.run(this::followProgress);
         tasks.run(new SuspensionWatch(RunClock.SYSTEM, history::accept)::run);
         if (sink.isPresent() && setup.header().keys().isPresent()) {
@@ -231,7 +263,7 @@ public final class AppSession {
         }
         setup.run().limits().maxStall().ifPresent(limit -> tasks.run(() -> watchForStall(new StallWatch(app, limit))));
         if (!setup.outputTopics().isEmpty()) {
-            tasks.run(outputTopics::run);
+            tasks.run(() -> outputTopics.run(state.stalls));
         }
     }
 
@@ -241,8 +273,9 @@ public final class AppSession {
         InstanceTraffic observer = new InstanceTraffic(
                 number, new TrafficContext(setup, traffic, topicRequests, wireFaults, offsets, output, history, gate));
         Upstream upstream = new Upstream(Endpoint.parse(connection.addresses()), connection.client());
-        WitnessProxy proxy =
-                new WitnessProxy(setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults);
+        WitnessProxy proxy = new WitnessProxy(
+                        setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults)
+                .imitateNodes(pausedPorts);
         return new AppInstance(number, context, observer, proxy);
     }
 
@@ -250,13 +283,21 @@ public final class AppSession {
         tasks.run(new AppSupervisor(instance, setup, app)::supervise, instance);
     }
 
-    private Void followProgress() throws InterruptedException {
+    /** A refresh waits for the coordinator, which must not delay the times at which the output is seen. */
+    private Void followOffsets() throws InterruptedException {
         for (int poll = 0; ; poll++) {
             // A commit can take a while, and one that a fault has delayed takes effect much later.
             if (poll % POLLS_PER_IDLE_REFRESH == 0 || traffic.hasCommittedWithin(POLL_INTERVAL.multipliedBy(2))) {
                 offsets.refresh();
             }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private Void followProgress() throws InterruptedException {
+        for (int poll = 0; ; poll++) {
             app.progress().update(System.currentTimeMillis());
+            state.stalls.update(System.currentTimeMillis());
             if (poll % POLLS_PER_EVENT == 0) {
                 connection.emit(
                         "app-progress",
@@ -311,6 +352,7 @@ public final class AppSession {
             inputTopics.close();
             intermediateTopics.close();
             admin.close(Duration.ZERO);
+            route.close();
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.crashtest.app.Traffic;
+import scripts.lib.experiments.drill.ServiceAdvice;
 
 /** What the proxies have learned from the requests of all instances. This class is thread-safe. */
 final class AppTraffic implements Traffic {
@@ -30,6 +33,11 @@ final class AppTraffic implements Traffic {
     final Set<TopicPartition> askedForEarliest = ConcurrentHashMap.newKeySet();
 
     final Set<TopicPartition> askedForLatest = ConcurrentHashMap.newKeySet();
+
+    /** The offset after the last record that a fetch has carried, by input partition. */
+    final Map<TopicPartition, Long> deliveredEnds = new ConcurrentHashMap<>();
+
+    final Queue<ServiceAdvice.LongWait> longWaits = new ConcurrentLinkedQueue<>();
 
     final AtomicInteger evictions = new AtomicInteger();
     final AtomicLong deliveredRecords = new AtomicLong();
@@ -73,6 +81,11 @@ final class AppTraffic implements Traffic {
         partitionsByGroup
                 .computeIfAbsent(group, unused -> ConcurrentHashMap.newKeySet())
                 .addAll(partitions);
+    }
+
+    /** A share group's deliveries aren't followed. */
+    boolean isDelivered(TopicPartition partition, long offset) {
+        return usesShareGroup() || offset < deliveredEnds.getOrDefault(partition, 0L);
     }
 
     void addInputGroup(String topic, String group, boolean isFirstTopic) {

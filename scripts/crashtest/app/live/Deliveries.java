@@ -46,6 +46,7 @@ final class Deliveries implements ResponseHandler {
         }
         if (last >= first) {
             context.traffic().deliveredRecords.addAndGet(last - first + 1);
+            context.traffic().deliveredEnds.merge(partition, last + 1, Math::max);
             context.history()
                     .accept(new Evidence.Delivery(instance, partition.topic(), partition.partition(), first, last));
         }

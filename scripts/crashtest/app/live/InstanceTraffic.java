@@ -40,6 +40,7 @@ import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.ClientActivity;
 import scripts.lib.clients.witness.ResponseHandler;
 import scripts.lib.clients.witness.TrafficObserver;
+import scripts.lib.experiments.drill.ServiceAdvice;
 import scripts.lib.faults.wire.WireFaults;
 
 /** Follows the requests of one instance of the application. */
@@ -154,6 +155,14 @@ final class InstanceTraffic implements TrafficObserver {
     @Override
     public void onUnparsable(Client client, short apiId, short version) {
         activity.onUnparsableRequest(apiId, version);
+    }
+
+    /** A request to join waits for the other members, and not for the broker. */
+    @Override
+    public void onLongWait(Client client, ApiKeys api, Duration wait) {
+        if (api != ApiKeys.JOIN_GROUP && api != ApiKeys.SYNC_GROUP) {
+            app.longWaits.add(new ServiceAdvice.LongWait(client, Instant.now().minus(wait), wait));
+        }
     }
 
     @Override

@@ -88,7 +88,10 @@ public final class LiveApp implements RunningApp {
     @Override
     public void pollOutput() throws IOException, InterruptedException {
         if (session.sink.isPresent() && System.nanoTime() - sinkReadAtNanos > SINK_INTERVAL.toNanos()) {
-            session.sink.get().tryRead(session.instances.all());
+            long startMs = System.currentTimeMillis();
+            if (session.sink.get().tryRead(session.instances.all()).isEmpty()) {
+                state().stalls.onSinkRead(startMs, System.currentTimeMillis());
+            }
             sinkReadAtNanos = System.nanoTime();
         }
     }

@@ -18,9 +18,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import scripts.crashtest.app.IdleTimer;
+import scripts.crashtest.app.InputStalls;
 import scripts.crashtest.history.Entry;
 import scripts.crashtest.history.HistoryFile;
 import scripts.crashtest.input.AppRecord;
+import scripts.crashtest.input.TopicChannel;
 import scripts.crashtest.output.OutputRecorder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
@@ -63,11 +65,12 @@ final class OutputTopics {
                 5_000,
                 "enable.metrics.push",
                 false);
+        properties.putAll(TopicChannel.PROMPT_RETRIES);
         return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     /** Runs until it is interrupted. */
-    Void run() throws InterruptedException {
+    Void run(InputStalls stalls) throws InterruptedException {
         try (Consumer<byte[], byte[]> consumer = newConsumer(connection, IDLE_FETCH_WAIT)) {
             while (true) {
                 List<TopicPartition> current = partitions;
@@ -77,6 +80,7 @@ final class OutputTopics {
                 var records = consumer.poll(POLL_TIMEOUT);
                 for (var record : records) {
                     output.add(partitionOf(record), record.offset(), contentOf(record));
+                    stalls.onOutput(partitionOf(record), record.timestamp(), System.currentTimeMillis());
                 }
                 current.forEach(partition -> positions.put(partition, position(consumer, partition)));
 

@@ -2,6 +2,10 @@ package scripts.crashtest.faults.kafka;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import scripts.crashtest.checks.Judgement.FamilyChecks;
 import scripts.crashtest.faults.AppTraits;
 import scripts.crashtest.faults.Family;
 import scripts.crashtest.faults.Injector;
@@ -10,6 +14,7 @@ import scripts.crashtest.faults.Step;
 import scripts.crashtest.history.Entry;
 import scripts.crashtest.history.History;
 import scripts.lib.experiments.explore.FaultKind;
+import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
@@ -72,6 +77,34 @@ public final class KafkaFaults implements Family {
      */
     private static Step failOver(String target) {
         return Step.of("kill " + target, "start all", "await in-sync", "await caught-up");
+    }
+
+    @Override
+    public Map<String, Function<AppTraits, List<Step>>> scenarios() {
+        return Map.of(LabScenario.FAILOVER, KafkaFaults::drill);
+    }
+
+    /** Returns the lab's drill, aimed at the application. A fault may be skipped, so its node gets no name. */
+    private static List<Step> drill(AppTraits app) {
+        String leader = app.plan().input().topicNames().stream()
+                .findFirst()
+                .or(app::writtenOutput)
+                .map(topic -> "leader:" + topic + "-0")
+                .orElse(AppFault.WRITTEN_LEADER);
+        String text = LabScenario.builtInText(LabScenario.FAILOVER)
+                .replaceAll("leader:\\S+", leader)
+                .replaceAll("coordinator:\\S+", KafkaInjector.COORDINATOR)
+                .replace(" as victim", "")
+                .replace("start victim", "start all");
+        return Stream.of(text.strip().split("\\r?\\n\\r?\\n"))
+                .skip(1)
+                .map(paragraph -> Step.of(paragraph.lines().toArray(String[]::new)))
+                .toList();
+    }
+
+    @Override
+    public FamilyChecks checks() {
+        return FamilyChecks.of(new NodeFailureCheck());
     }
 
     @Override

@@ -5,6 +5,7 @@ public enum Doubt {
     DAMAGED_LINES("doubt.damaged-lines"),
     UNFINISHED_LINE("doubt.unfinished-line"),
     MISSING_LINES("doubt.missing-lines"),
+    MISSING_CLIENT("doubt.missing-client"),
     CLOCKS("doubt.clocks"),
 
     /** A writer is still running or was killed, or the end of its file is lost. */

@@ -4,7 +4,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import scripts.lib.analysis.events.RunEvent.GivenUp;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.GivenUp;
 
 /** Collects the records whose last attempt has failed. */
 final class FailedSends {

@@ -2,13 +2,16 @@ package scripts.lib.analysis.events;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 
 /**
  * Finds missing lines by their numbers, and wrong clocks by the order of the lines. A line that stands between two
  * lines of one process was written between them, so its time must lie between theirs. Files that were joined have no
- * such lines.
+ * such lines. A busy process can also write a line late, so a clock counts as wrong only if all of its lines agree.
  */
 final class LineOrder {
     /** A busy machine may write an event this long after it has taken its time. */
@@ -17,7 +20,11 @@ final class LineOrder {
     /** A higher number would take too much memory, and can only come from a damaged line. */
     private static final long MAX_NUMBER = 1_000_000_000;
 
-    private record Line(String process, String source, long number, long at) {}
+    private record Line(String process, String source, long number, long at) {
+        String command() {
+            return number > 0 ? process : source;
+        }
+    }
 
     /** The lines of one file, as far as they have been read. */
     private static final class Input {
@@ -31,7 +38,12 @@ final class LineOrder {
 
     private final Map<Object, Input> inputs = new HashMap<>();
     private final Map<String, BitSet> numbersByProcess = new HashMap<>();
-    private boolean hasWrongClock;
+    private final Set<Pair> suspected = new HashSet<>();
+    private final Set<Pair> cleared = new HashSet<>();
+    private boolean wasClockSet;
+
+    /** The first command's clock may be behind that of the second. */
+    private record Pair(String behind, String ahead) {}
 
     /** @param input identifies the file */
     void add(Object input, Event event, RunEvent parsed) {
@@ -59,11 +71,14 @@ final class LineOrder {
         boolean continues =
                 previous != null && (line.number > 0 ? line.number == previous.number + 1 : line.at > previous.at);
         if (continues) {
-            hasWrongClock |= (previous.source.equals(line.source) && isOutOfOrder(previous, line))
-                    || (isAfterAnother && isOutOfOrder(latest, line))
-                    || (follower != null && isOutOfOrder(previous, follower));
+            wasClockSet |= previous.source.equals(line.source) && isOutOfOrder(previous, line);
+            if (isAfterAnother) {
+                compare(latest, line);
+            }
+            if (follower != null) {
+                compare(previous, follower);
+            }
         }
-
         input.latest = line;
     }
 
@@ -75,8 +90,17 @@ final class LineOrder {
         return earlier.at > later.at + TOLERANCE_MICROS;
     }
 
+    /** If a line follows promptly by both clocks, the clock of the line before it isn't behind. */
+    private void compare(Line earlier, Line later) {
+        if (isOutOfOrder(earlier, later)) {
+            suspected.add(new Pair(later.command(), earlier.command()));
+        } else if (Math.abs(later.at - earlier.at) <= TOLERANCE_MICROS) {
+            cleared.add(new Pair(earlier.command(), later.command()));
+        }
+    }
+
     boolean hasWrongClock() {
-        return hasWrongClock;
+        return wasClockSet || !cleared.containsAll(suspected);
     }
 
     boolean hasMissingLines() {

@@ -1,6 +1,6 @@
 package scripts.lib.analysis.events;
 
-import static scripts.lib.analysis.events.RunEvent.UNKNOWN;
+import static scripts.lib.core.parsed.RunEvent.UNKNOWN;
 import static scripts.lib.core.writes.Stall.UNKNOWN_PARTITION;
 
 import java.util.Collection;
@@ -19,10 +19,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.analysis.events.RunEvent.Coverage;
-import scripts.lib.analysis.events.RunEvent.LoadWindow;
-import scripts.lib.analysis.events.RunEvent.Look;
-import scripts.lib.analysis.events.RunEvent.Stall;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.Coverage;
+import scripts.lib.core.parsed.RunEvent.LoadWindow;
+import scripts.lib.core.parsed.RunEvent.Look;
+import scripts.lib.core.parsed.RunEvent.Stall;
 
 /** Derives what the writers and watchers of release 0.8.0 and earlier didn't record, as far as their events allow. */
 final class OlderEvents {

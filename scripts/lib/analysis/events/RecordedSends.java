@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.core.writes.Coverage;
 import scripts.lib.core.writes.Stall;
 import scripts.lib.core.writes.StallMeter;

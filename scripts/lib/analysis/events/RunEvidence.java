@@ -1,6 +1,6 @@
 package scripts.lib.analysis.events;
 
-import static scripts.lib.analysis.events.RunEvent.UNKNOWN;
+import static scripts.lib.core.parsed.RunEvent.UNKNOWN;
 
 import java.io.File;
 import java.io.IOException;
@@ -22,18 +22,23 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.analysis.events.RunEvent.Coverage;
-import scripts.lib.analysis.events.RunEvent.Stall;
-import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.parsed.EventParser;
+import scripts.lib.core.parsed.GroupEvent;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.Coverage;
+import scripts.lib.core.parsed.RunEvent.Stall;
 import scripts.lib.faults.timeline.FaultTimeline;
 
 /** Collects what the events of a run say about its faults and their impact. They may arrive in any order, and twice. */
 public final class RunEvidence {
     private static final int USUAL_VOTERS = 3;
+
+    /** A smaller difference between two clocks can't hide a stall. */
+    private static final long MAX_CLOCK_ERROR_MICROS = scripts.lib.core.writes.Stall.MIN_MS * 1_000;
 
     /** The highest offset that a partition had acknowledged at a time. */
     public record Written(long at, long offset) {}
@@ -53,7 +58,16 @@ public final class RunEvidence {
             Set<Doubt> doubts) {}
 
     public final FaultTimeline timeline = new FaultTimeline();
-    public final Map<String, Set<GroupEvent>> groups = new TreeMap<>();
+
+    /** For the user's own group, these are its deliveries. */
+    public final Map<String, GroupEvents> groups = new TreeMap<>();
+
+    /** The commits of the user's own groups. */
+    public final Map<String, GroupEvents> witnessedCommits = new HashMap<>();
+
+    /** When the lab asked the user's own groups to stop. */
+    public final Map<String, Long> stops = new HashMap<>();
+
     public final Map<TopicPartition, Written> written = new HashMap<>();
 
     /** The intervals of the load tests that didn't measure their stalls, by their ends. */
@@ -75,14 +89,20 @@ public final class RunEvidence {
     private final OlderEvents older = new OlderEvents();
     private final LineOrder order = new LineOrder();
     private final Set<Doubt> doubts = EnumSet.noneOf(Doubt.class);
+    private final Set<String> declaredClients = new HashSet<>();
+    private final GroupEvents.Detail detail;
     private final boolean keepsGroups;
     private int voters = USUAL_VOTERS;
     private long version;
     private boolean hasClientFaults;
 
-    /** @param keepsGroups false if the reader doesn't need the consumers' stalls, whose events take much memory */
-    public RunEvidence(boolean keepsGroups) {
-        this.keepsGroups = keepsGroups;
+    public RunEvidence() {
+        this(GroupEvents.Detail.EVERY_RECORD);
+    }
+
+    public RunEvidence(GroupEvents.Detail detail) {
+        this.detail = detail;
+        keepsGroups = detail != GroupEvents.Detail.NONE;
     }
 
     /** Reads a JSON Lines file, or stdin for {@code -}. Returns the lines that are damaged. */
@@ -121,8 +141,8 @@ public final class RunEvidence {
      * @throws IllegalArgumentException if the event is damaged
      */
     public RunEvent add(Object input, Event event) {
-        RunEvent parsed = EventParser.parse(event);
-        timeline.accept(event);
+        RunEvent parsed = EventParser.parseForTimeline(event);
+        timeline.accept(parsed);
         order.add(input, event, parsed);
         event.clusterId().ifPresent(clusterIds::add);
 
@@ -139,14 +159,23 @@ public final class RunEvidence {
                         .put(coverage.number(), coverage);
             case Stall stall when !isOlder -> stalls.add(stall);
             case RunEvent.LoadWindow window when !window.recordsStalls() -> plainLoadWindows.put(window.to(), window);
-            case RunEvent.NodeChange(long at, long reportedAt) -> reportTimes.merge(at, reportedAt, Math::max);
+            case RunEvent.NodeChange change -> reportTimes.merge(change.at(), change.reportedAt(), Math::max);
             case RunEvent.Sighting sighting -> sightings.add(sighting);
             case RunEvent.Group member
-            when keepsGroups ->
-                member.change().ifPresent(groups.computeIfAbsent(member.group(), _ -> new LinkedHashSet<>())::add);
+            when keepsGroups -> {
+                eventsOf(groups, member.group());
+                member.change().ifPresent(change -> addProgress(groups, member.group(), change));
+            }
+            case RunEvent.Witnessed(String group, boolean isCommit, var records)
+            when keepsGroups -> {
+                eventsOf(isCommit ? groups : witnessedCommits, group);
+                addProgress(isCommit ? witnessedCommits : groups, group, records);
+            }
+            case RunEvent.Stopping(long at, String group) -> stops.put(group, at);
             case RunEvent.Settled(long at, String group) -> settled.merge(group, at, Math::min);
             case RunEvent.Experiment experiment -> {
                 labRuns.add(experiment.run());
+                declaredClients.addAll(experiment.clients());
                 voters = experiment.voters() > 0 ? experiment.voters() : voters;
             }
             default -> {}
@@ -157,11 +186,24 @@ public final class RunEvidence {
         return parsed;
     }
 
+    private GroupEvents eventsOf(Map<String, GroupEvents> byGroup, String group) {
+        return byGroup.computeIfAbsent(group, _ -> new GroupEvents(detail));
+    }
+
+    private void addProgress(Map<String, GroupEvents> byGroup, String group, GroupEvent event) {
+        eventsOf(byGroup, group).add(event);
+        // Such a clock shortens every stall by its error.
+        if (event instanceof GroupEvent.Processed records
+                && records.sentMicros() - records.timeMicros() > MAX_CLOCK_ERROR_MICROS) {
+            add(Doubt.CLOCKS);
+        }
+    }
+
     private static boolean isClientFault(RunEvent event) {
         return switch (event) {
             case RunEvent.Group member ->
                 member.state().equals("killed") || member.state().equals("paused");
-            case RunEvent.Other(Event other) -> other.type().equals("wire-fault") && other.whole("hits", 0) > 0;
+            case RunEvent.WireFault(long hits) -> hits > 0;
             default -> false;
         };
     }
@@ -202,6 +244,12 @@ public final class RunEvidence {
                 found);
 
         checkWriters(writers.values(), found);
+        boolean lacksProducer = declaredClients.contains(RunEvent.Experiment.PRODUCER) && writers.isEmpty();
+        boolean lacksConsumers =
+                declaredClients.contains(RunEvent.Experiment.CONSUMERS) && keepsGroups && groups.isEmpty();
+        if (lacksProducer || lacksConsumers) {
+            found.add(Doubt.MISSING_CLIENT);
+        }
         if (order.hasMissingLines()) {
             found.add(Doubt.MISSING_LINES);
         }

@@ -3,8 +3,8 @@ package scripts.lib.analysis.outage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.analysis.events.RunEvent.GivenUp;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent.GivenUp;
 
 /** The records that a producer has given up on. Each belongs to the latest fault before it failed. */
 public record AbandonedRecords(Collection<GivenUp> all, List<Outage> outages) {

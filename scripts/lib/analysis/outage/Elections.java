@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import scripts.lib.analysis.events.RunEvent;
-import scripts.lib.analysis.events.RunEvent.Controller;
 import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.Controller;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 

@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.Doubt;
+import scripts.lib.analysis.events.GroupEvents;
 import scripts.lib.analysis.events.RunEvidence;
-import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.core.parsed.GroupEvent;
 
 /** Finds what each fault cost a consumer group. */
 final class GroupAnalysis {
@@ -37,33 +38,71 @@ final class GroupAnalysis {
 
     private final long firstSign;
     private final long lastSign;
+    private final Optional<Long> stop;
+
+    /** Only for the user's own group, whose commits give the highest values. Its deliveries give the lowest. */
+    private final Optional<GroupAnalysis> ofCommits;
 
     GroupAnalysis(String group, RunEvidence evidence, Writes writes, Replication replication, Set<Doubt> doubts) {
+        this(group, evidence.groups.get(group), evidence, writes, replication, doubts);
+    }
+
+    private GroupAnalysis(
+            String group,
+            GroupEvents source,
+            RunEvidence evidence,
+            Writes writes,
+            Replication replication,
+            Set<Doubt> doubts) {
         isDoubtful = !Collections.disjoint(doubts, Set.of(Doubt.CLOCKS, Doubt.MISSING_LINES, Doubt.DAMAGED_LINES));
         this.group = group;
         this.replication = replication;
-
+        ofCommits = Optional.ofNullable(evidence.witnessedCommits.get(group))
+                .filter(committed -> committed != source)
+                .map(committed -> new GroupAnalysis(group, committed, evidence, writes, replication, doubts));
         history.measureFrom(evidence.settled.getOrDefault(group, 0L));
-        Collection<GroupEvent> events = evidence.groups.get(group);
+
+        Collection<GroupEvent> events = source.all();
         List<GroupHistory.Wait> waits = events.stream()
                 .sorted(Comparator.comparingLong(GroupEvent::timeMicros)
                         .thenComparing(GroupEvent.Processed.class::isInstance))
                 .flatMap(event -> history.accept(event).stream())
                 .toList();
         firstSign = events.stream().mapToLong(GroupEvent::timeMicros).min().orElse(NEVER);
-        lastSign = events.stream().mapToLong(GroupEvent::reportedMicros).max().orElse(0);
-
+        stop = Optional.ofNullable(history.stopMicros()).or(() -> Optional.ofNullable(evidence.stops.get(group)));
+        lastSign = events.stream().mapToLong(GroupEvent::reportedMicros).reduce(stop.orElse(0L), Math::max);
         owners = history.owners();
         history.lateCommits(lastSign)
                 .forEach(commit -> commits.computeIfAbsent(commit.member(), _ -> new Track())
                         .add(new Wait(commit.fromMicros(), commit.toMicros(), commit.hasResponse())));
-        long end = Optional.ofNullable(history.stopMicros()).orElse(Math.max(lastSign, writes.sending.previous(NEVER)));
+        long end = stop.orElse(Math.max(lastSign, writes.sending.previous(NEVER)));
         stalls = new GroupStalls(history, waits, writes, evidence.written, end);
     }
 
     /** Returns what a fault cost the group, or nothing if the group wasn't running then. */
     Optional<GroupOutage> of(Failover failover, long outageEnd) {
-        return new Case(failover).outage(outageEnd);
+        Optional<Range> highest = ofCommits.map(commits ->
+                commits.of(failover, outageEnd).map(GroupOutage::stall).orElse(UNKNOWN));
+        return new Case(failover).outage(outageEnd).map(own -> own.withStall(between(own.stall(), highest)));
+    }
+
+    private static Range between(Range lowest, Optional<Range> highest) {
+        return highest.map(
+                        upper -> new Range(Math.min(lowest.least(), upper.most()), upper.most(), Range.Lack.PROCESSING))
+                .orElse(lowest);
+    }
+
+    /** Returns the group's longest stall, with or without a fault. */
+    Range longestStall() {
+        return between(Range.exactly(history.stalls.longestMicros()), ofCommits.map(GroupAnalysis::longestStall));
+    }
+
+    String name() {
+        return group;
+    }
+
+    Map<TopicPartition, Track> stallsByPartition() {
+        return stalls.byPartition;
     }
 
     boolean hasEndedBefore(FaultStep step) {
@@ -71,7 +110,8 @@ final class GroupAnalysis {
     }
 
     Range slowestRecord() {
-        return isDoubtful ? UNKNOWN : Range.exactly(stalls.slowestRecord).max(longestUnexplained());
+        Range own = isDoubtful ? UNKNOWN : Range.exactly(stalls.slowestRecord).max(longestUnexplained());
+        return between(own, ofCommits.map(GroupAnalysis::slowestRecord));
     }
 
     /** Returns the stalls of a second or more that no fault explains. Call this after {@link #of} for all faults. */
@@ -84,10 +124,11 @@ final class GroupAnalysis {
     }
 
     Range longestUnexplained() {
-        return stalls.byPartition.keySet().stream()
+        Range own = stalls.byPartition.keySet().stream()
                 .flatMap(this::unexplained)
                 .map(this::lengthOutsideFailover)
                 .reduce(Range.ZERO, Range::max);
+        return between(own, ofCommits.map(GroupAnalysis::longestUnexplained));
     }
 
     private Stream<Wait> unexplained(TopicPartition name) {
@@ -97,7 +138,7 @@ final class GroupAnalysis {
 
     /** The records that arrive while a group shuts down aren't waiting for it. */
     private Range lengthOutsideFailover(Wait wait) {
-        boolean isOver = wait.ended() || history.stopMicros() != null;
+        boolean isOver = wait.ended() || stop.isPresent();
         return isDoubtful ? UNKNOWN : new Range(wait.length(), isOver ? wait.length() : NEVER, Range.Lack.CONSUMERS);
     }
 

@@ -16,6 +16,15 @@ import scripts.lib.core.events.EventFields;
  */
 public record GroupOutage(
         String group, Range stall, Moments moments, Gap all, List<Gap> partitions, Map<TopicPartition, Lag> lags) {
+    GroupOutage withStall(Range range) {
+        return new GroupOutage(group, range, moments, all, partitions, lags);
+    }
+
+    /** Returns the longest stall of any partition. */
+    public Optional<Gap> worst() {
+        return partitions.stream().max(Comparator.comparing(Gap::ms));
+    }
+
     /** Returns an item of the field {@code consumers} of the event {@code outage}. */
     EventFields fields(Instant fault) {
         return new EventFields()
@@ -25,12 +34,7 @@ public record GroupOutage(
                 .with("firstProcessedMs", since(fault, moments.firstProcessed))
                 .with("lastProcessedMs", since(fault, moments.lastProcessed))
                 .with("range", stall.fields())
-                .with(
-                        "stall",
-                        partitions.stream()
-                                .max(Comparator.comparing(Gap::ms))
-                                .map(worst -> fields(worst, fault))
-                                .orElse(null))
+                .with("stall", worst().map(worst -> fields(worst, fault)).orElse(null))
                 .with("all", all == null ? null : fields(all, fault))
                 .with(
                         "partitions",

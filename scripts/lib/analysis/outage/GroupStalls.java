@@ -13,13 +13,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.RunEvidence;
-import scripts.lib.clients.group.GroupEvent;
+import scripts.lib.clients.group.ConsumerStallMeter;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.GroupEvent;
 import scripts.lib.core.writes.Stall;
 import scripts.lib.core.writes.StallMeter;
 
-/** When records waited for a consumer group, with those that still waited at the end. Times are microseconds. */
+/**
+ * Arranges the stalls that a group's meter has measured, and tells it which records still waited at the end. Times are
+ * microseconds.
+ */
 final class GroupStalls {
     /** A record that is processed this long after it was sent is behind. */
     static final long BEHIND = 1_000_000;
@@ -35,6 +39,7 @@ final class GroupStalls {
     private final Map<TopicPartition, Partition> partitions = new HashMap<>();
     private final Map<Long, GroupEvent.Processed> byTime = new HashMap<>();
     private final NavigableSet<Long> starts = new TreeSet<>();
+    private final ConsumerStallMeter consumerMeter;
     private final long begin;
     private final long settled;
 
@@ -45,6 +50,7 @@ final class GroupStalls {
             Writes writes,
             Map<TopicPartition, RunEvidence.Written> written,
             long end) {
+        consumerMeter = history.stalls;
         settled = history.settledMicros();
         begin = Math.max(history.fullyAssignedMicros(), settled);
         waits.stream().limit(1).forEach(first -> starts.add(first.fromMicros()));
@@ -73,7 +79,6 @@ final class GroupStalls {
     private static final class Partition {
         private final List<GroupEvent.Processed> processed = new ArrayList<>();
         private long next;
-        private long until;
 
         /** Whether the last acknowledged record was processed. */
         private boolean isDrained;
@@ -93,7 +98,6 @@ final class GroupStalls {
 
         if (end.offsets().first() >= partition.next) partition.processed.add(end);
         partition.next = end.offsets().last() + 1;
-        partition.until = Math.max(partition.until, end.untilMicros());
     }
 
     /** Returns what ended a wait; null if nothing did. */
@@ -108,7 +112,10 @@ final class GroupStalls {
         List<Long> openings = new ArrayList<>();
         writes.partitions.forEach((name, track) -> {
             if (topics.contains(name.topic())) {
-                long since = waitingSince(name, track, written.get(name));
+                long sent = oldestWaitingSend(name, track, written.get(name));
+                long since = sent == NEVER
+                        ? NEVER
+                        : consumerMeter.waiting(name, sent, end).fromMicros();
                 boolean isOpen = since != NEVER && end - since >= Wait.MIN_STALL_MICROS;
                 openings.add(isOpen ? since : NEVER);
                 if (isOpen) {
@@ -130,16 +137,22 @@ final class GroupStalls {
     /**
      * @param written null if the writer doesn't report offsets, so that only a later acknowledgement shows a backlog
      */
-    private long waitingSince(TopicPartition name, Track writes, RunEvidence.Written written) {
+    private long oldestWaitingSend(TopicPartition name, Track writes, RunEvidence.Written written) {
         Partition partition = partitions.getOrDefault(name, new Partition());
-        long last = Math.max(partition.until, begin);
+        long last = consumerMeter.earliestStart(name);
         partition.isDrained =
                 written == null ? writes.lastProgress() < last + BEHIND : written.offset() < partition.next;
         if (partition.isDrained || writes.lastProgress() < begin) {
             return NEVER;
         }
 
-        return writes.lastProgress() > last ? writes.progress.next(last) : last;
+        if (writes.lastProgress() <= last) {
+            // A running writer reports its coverage only once a second.
+            return written == null ? last : written.at();
+        }
+
+        long acknowledged = writes.progress.next(last);
+        return writes.after(last).stream().limit(1).mapToLong(Wait::from).reduce(acknowledged, Math::min);
     }
 
     /** Returns until when the records of a partition were behind after a wait; 0: never, NEVER: to the stream's end. */

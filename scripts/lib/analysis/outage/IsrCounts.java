@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import scripts.lib.analysis.events.RunEvent;
-import scripts.lib.analysis.events.RunEvent.Isr;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.Isr;
 
 /** Tells from the {@code isr} events when the cluster recovered. They count the partitions, but don't name them. */
 final class IsrCounts {

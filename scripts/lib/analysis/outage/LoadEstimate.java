@@ -3,7 +3,7 @@ package scripts.lib.analysis.outage;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import scripts.lib.analysis.events.RunEvent.LoadWindow;
+import scripts.lib.core.parsed.RunEvent.LoadWindow;
 
 /**
  * A stall that is estimated from a load test that didn't measure any.

@@ -54,9 +54,21 @@ public record Outage(
     }
 
     /** Returns the longest stall of any consumer group. */
-    Range consumerStall() {
+    public Range consumerStall() {
         Range unseen = Range.upTo(hasRemark("note.no-consumer") ? Long.MAX_VALUE : 0, Range.Lack.CONSUMERS);
         return consumers.stream().map(GroupOutage::stall).reduce(unseen, Range::max);
+    }
+
+    /** Returns this outage as if the wait were its only stall, for a client that the events don't cover. */
+    public Outage withStall(Wait wait) {
+        Division division = new Division(wait);
+        division.until(Gap.Phase.BEFORE, Event.micros(fault.applied()));
+        Optional.ofNullable(moments.elected)
+                .filter(elected -> moments.restored == null || elected.at.isBefore(moments.restored))
+                .ifPresent(elected -> division.until(Gap.Phase.ELECT, Event.micros(elected.at)));
+        Optional.ofNullable(moments.led).ifPresent(led -> division.until(Gap.Phase.LEAD, Event.micros(led)));
+        division.end(Gap.Phase.ACK);
+        return new Outage(number, fault, moments, figures, all, List.of(division.gap(Gap.UNKNOWN)), consumers, remarks);
     }
 
     /** Returns the longest gap of a partition, or null. */

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.Doubt;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 
@@ -61,9 +62,19 @@ public final class OutageAnalysis {
 
     /** Returns what the events of a file come to. Damaged lines are left out. */
     public static OutageFindings of(File file) {
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         evidence.read(file.toString());
         return new OutageAnalysis(evidence).findings;
+    }
+
+    /** Returns the longest stall of any consumer group, with or without a fault. */
+    public Range longestConsumerStall() {
+        return groups.stream().map(GroupAnalysis::longestStall).reduce(Range.ZERO, Range::max);
+    }
+
+    /** Returns the waits of each group's partitions, including those that haven't ended. */
+    public Map<String, Map<TopicPartition, Track>> consumerStalls() {
+        return groups.stream().collect(Collectors.toMap(GroupAnalysis::name, GroupAnalysis::stallsByPartition));
     }
 
     private OutageFindings analyze(List<OutageBuilder> builders) {

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.analysis.events.Doubt;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.analysis.outage.Range.Lack;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 

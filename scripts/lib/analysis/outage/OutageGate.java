@@ -7,10 +7,10 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.analysis.events.RunEvent.GivenUp;
 import scripts.lib.analysis.outage.OutageObjective.Figure;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.parsed.RunEvent.GivenUp;
 
 /**
  * Compares the figures with the SLOs. An objective is met if the highest value that the evidence allows is within the

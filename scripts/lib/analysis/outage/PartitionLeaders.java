@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongToIntFunction;
 import java.util.function.ToLongFunction;
-import scripts.lib.analysis.events.RunEvent.Leader;
+import scripts.lib.core.parsed.RunEvent.Leader;
 import scripts.lib.faults.timeline.InjectedFault;
 
 /**

@@ -25,6 +25,7 @@ public record Range(long least, long most, Lack lack) {
         PARTITIONS("lack.partitions"),
         END_OF_STALL("lack.end-of-stall"),
         CONSUMERS("lack.consumers"),
+        PROCESSING("lack.processing"),
         WATCHER("lack.watcher"),
         CONTROLLER_WATCHER("lack.controller-watcher"),
         EFFECT("lack.effect"),
@@ -89,7 +90,7 @@ public record Range(long least, long most, Lack lack) {
         return least == 0 && !isBounded();
     }
 
-    Result against(long limitMicros) {
+    public Result against(long limitMicros) {
         if (most <= limitMicros) {
             return Result.PASS;
         }

@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.core.parsed.RunEvent;
 
 /** What the watchers saw, in chronological order. */
 final class Sightings {

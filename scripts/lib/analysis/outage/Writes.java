@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.analysis.events.RunEvent.Coverage;
-import scripts.lib.analysis.events.RunEvent.Stall;
 import scripts.lib.analysis.events.RunEvidence;
+import scripts.lib.core.parsed.RunEvent.Coverage;
+import scripts.lib.core.parsed.RunEvent.Stall;
 
 /** Joins the evidence of all writers: when each partition acknowledged records, and when records waited for it. */
 public final class Writes {
@@ -30,7 +30,7 @@ public final class Writes {
      *
      * @param waiting the stalls that still lasted at its latest report
      */
-    public record Writer(long from, long to, boolean hasEnded, List<Stall> waiting) {}
+    public record Writer(String topic, long from, long to, boolean hasEnded, List<Stall> waiting) {}
 
     public final List<Writer> writers = new ArrayList<>();
 
@@ -97,7 +97,7 @@ public final class Writes {
         }
 
         long from = intervals.getFirst().from();
-        writers.add(new Writer(from, last.to(), last.isLast(), last.waiting()));
+        writers.add(new Writer(topic, from, last.to(), last.isLast(), last.waiting()));
         topicSizes.merge(topic, last.partitions(), Math::max);
         if (!topic.isEmpty()) {
             running.add(new Wait(Math.min(firstAck == NEVER ? from : firstAck, last.to()), last.to(), true));

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 
 /** The acknowledgements of a run: each of them while they are few, then counts and latencies by time. */
 final class AckSummary {

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** Describes how several runs differ in their settings and in their results. */
 final class Comparison {
@@ -23,13 +27,23 @@ final class Comparison {
         unknownValue = translator.translate("web.compare.unknown");
     }
 
-    /** The lab's runs differ in their settings. A user's pipelines record few of those, so their stalls come first. */
+    /**
+     * The lab's runs differ in their settings. A user's pipelines record few of those, and drills are about their
+     * stalls, so those come first.
+     */
     String headline() {
-        String heading = ReportTranslator.capitalize(translator.translate("figure.write-stall"));
         boolean arePipelines =
                 runs.stream().allMatch(run -> run.settings().stream().noneMatch(this::isScenario));
+        boolean haveObjectives = runs.stream()
+                .allMatch(run ->
+                        run.tables().stream().anyMatch(table -> table.type().equals("slo-table")));
+        Optional<String> heading = runs.stream()
+                .flatMap(run -> run.figures().stream())
+                .filter(figure -> figure.seconds() >= 0 && (arePipelines || haveObjectives))
+                .max(Comparator.comparingDouble(KeyFigure::seconds))
+                .map(longest -> ReportTranslator.capitalize(longest.heading()));
         return describeResults().stream()
-                .filter(sentence -> arePipelines && sentence.startsWith(heading))
+                .filter(sentence -> heading.filter(sentence::startsWith).isPresent())
                 .findFirst()
                 .orElse(describeSettings());
     }
@@ -104,8 +118,9 @@ final class Comparison {
 
     /** The comparison already has an entry for acks. */
     private List<String> differingClientSettings(String client) {
+        ConfigDef known = client.equals("producer") ? ProducerConfig.configDef() : ConsumerConfig.configDef();
         return differingKafkaSettings(
-                        run -> Optional.ofNullable(run.clientSettings().get(client)))
+                        run -> Optional.ofNullable(run.clientSettings().get(client)), known.defaultValues())
                 .stream()
                 .filter(entry -> !entry.startsWith("acks "))
                 .toList();
@@ -116,17 +131,30 @@ final class Comparison {
         return Optional.of(run.brokerSettings()).filter(settings -> !settings.isEmpty());
     }
 
-    /** Returns entries such as "flush.messages (1; default)". A run records only the settings that it changes. */
     private List<String> differingKafkaSettings(Function<RunSummary, Optional<Map<String, String>>> recorded) {
+        return differingKafkaSettings(recorded, Map.of());
+    }
+
+    /**
+     * Returns entries such as "flush.messages (1; default)". A run records only the settings that it changes.
+     *
+     * @param defaults is empty for brokers and topics, whose defaults depend on the cluster's version
+     */
+    private List<String> differingKafkaSettings(
+            Function<RunSummary, Optional<Map<String, String>>> recorded, Map<String, Object> defaults) {
         Set<String> names = runs.stream()
                 .flatMap(run -> recorded.apply(run).orElse(Map.of()).keySet().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
 
-        String defaultValue = translator.translate("compare.default");
+        Function<String, String> defaultOf = name -> switch (defaults.get(name)) {
+            case null -> translator.translate("compare.default");
+            case List<?> _ -> translator.translate("compare.default");
+            case Object value -> value.toString();
+        };
         Function<String, List<String>> values = name -> runs.stream()
                 .map(recorded)
                 .map(settings ->
-                        settings.isEmpty() ? unknownValue : settings.get().getOrDefault(name, defaultValue))
+                        settings.isEmpty() ? unknownValue : settings.get().getOrDefault(name, defaultOf.apply(name)))
                 .toList();
         return describeDifferences(names, values);
     }

@@ -10,15 +10,17 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import scripts.lib.analysis.events.RunEvent;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.Track;
 import scripts.lib.analysis.outage.Wait;
-import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.core.parsed.GroupEvent;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.model.MemberFault;
 
 /** What consumers did, as far as the stream says so: records processed by time, and the history of each group. */
@@ -61,8 +63,6 @@ final class ConsumerGroups {
 
     private static final class Group {
         private final GroupHistory history = new GroupHistory();
-        /** The longest of a second and more of each partition. */
-        private final Map<Integer, LongestGaps> stalls = new HashMap<>();
 
         private String topic = "";
         private int assigned;
@@ -94,18 +94,18 @@ final class ConsumerGroups {
         }
     }
 
+    /** For the user's own group, the deliveries stand in for the processed records. */
+    void add(RunEvent.Witnessed event) {
+        if (!event.isCommit()) {
+            processed(group(event.group()), event.records());
+        }
+    }
+
     private void processed(Group group, GroupEvent.Processed event) {
         group.topic = event.partition().topic();
-        int partition = event.partition().partition();
-        if (partition < PARTITIONS) {
-            group.history
-                    .accept(event)
-                    .filter(wait -> wait.durationMicros() >= DRAWN_STALL_US)
-                    .ifPresent(wait -> group.stalls
-                            .computeIfAbsent(partition, p -> new LongestGaps(DRAWN_STALLS))
-                            .add(new Wait(wait.fromMicros(), wait.toMicros(), true)));
+        if (event.partition().partition() < PARTITIONS) {
+            group.history.accept(event);
         }
-
         long count = event.offsets().last() - event.offsets().first() + 1;
         processed.count(event.reportedMicros(), count);
         records += count;
@@ -127,11 +127,9 @@ final class ConsumerGroups {
         return faults.stream().sorted(Comparator.comparingLong(Fault::time)).toList();
     }
 
-    /** Returns the times of a second and more in which records of a partition waited. */
-    Stream<Wait> stalls() {
-        return groups.values().stream()
-                .flatMap(group -> group.stalls.values().stream())
-                .flatMap(LongestGaps::inOrder);
+    /** Returns the stalls that are long enough to be drawn, including one that hasn't ended. */
+    static Stream<Wait> drawnStalls(Track partition) {
+        return partition.waits().stream().filter(wait -> wait.length() >= DRAWN_STALL_US);
     }
 
     boolean hasGroups() {
@@ -147,7 +145,11 @@ final class ConsumerGroups {
 
     /** Puts what the page draws of them, and says what of it is summed up. */
     void putInto(
-            Map<String, Object> page, List<ReportTranslator.Text> summedUp, long end, LongToDoubleFunction seconds) {
+            Map<String, Object> page,
+            List<ReportTranslator.Text> summedUp,
+            long end,
+            OutageAnalysis analysis,
+            LongToDoubleFunction seconds) {
         page.put("processed", processed.forPage(seconds));
         page.put("refusedCommits", refusedCommits.forPage(seconds));
         List<String> sorted = new ArrayList<>(members);
@@ -156,10 +158,10 @@ final class ConsumerGroups {
         page.put("members", sorted);
         page.put("memberFaults", faults(seconds));
         page.put("records", records);
-        page.put("longestStall", longestStall());
+        page.put("longestStall", Math.round(analysis.longestConsumerStall().least() / 1e3) / 1e3);
         Map<String, Integer> places = new HashMap<>();
         for (String member : sorted) places.put(member, places.size());
-        page.put("owned", owned(owner -> numberOf(owner, places), seconds));
+        page.put("owned", owned(owner -> numberOf(owner, places), analysis.consumerStalls(), seconds));
         LongestGaps rebalances = rebalances(end);
         page.put("rebalances", rebalances.forPage(seconds));
         if (processed.widthUs() > 1_000_000) {
@@ -187,31 +189,30 @@ final class ConsumerGroups {
                 .toList();
     }
 
-    /** Returns in seconds how long records waited at most. */
-    double longestStall() {
-        long us = groups.values().stream()
-                .map(group -> group.history.longestWait())
-                .filter(Objects::nonNull)
-                .mapToLong(GroupHistory.Wait::durationMicros)
-                .max()
-                .orElse(0);
-        return Math.round(us / 1e3) / 1e3;
-    }
-
     /** Returns until when records of every partition were processed that ever had any. */
     long processedUntil() {
         return groups.values().stream()
-                .flatMap(group -> group.history.lastProcessedMicros())
+                .flatMap(group -> group.history.stalls.lastHandledMicros().stream())
                 .min(Comparator.naturalOrder())
                 .orElse(0L);
     }
 
     /** Returns the partitions that ever had an owner: those with stalls and changes first, if they are too many. */
-    private List<Map<String, Object>> owned(ToLongFunction<GroupHistory.Owner> number, LongToDoubleFunction seconds) {
+    private List<Map<String, Object>> owned(
+            ToLongFunction<GroupHistory.Owner> number,
+            Map<String, Map<TopicPartition, Track>> stallsByGroup,
+            LongToDoubleFunction seconds) {
         List<Map<String, Object>> partitions = new ArrayList<>();
         groups.forEach((name, group) -> {
             Map<Integer, List<GroupHistory.Owner>> owners = group.history.owners();
-            Comparator<Integer> byInterest = Comparator.comparing((Integer p) -> !group.stalls.containsKey(p))
+            Map<Integer, List<Wait>> stalls = new HashMap<>();
+            stallsByGroup
+                    .getOrDefault(name, Map.of())
+                    .forEach((partition, track) -> drawnStalls(track)
+                            .forEach(stalls.computeIfAbsent(partition.partition(), _ -> new ArrayList<>())::add));
+            stalls.values().removeIf(List::isEmpty);
+
+            Comparator<Integer> byInterest = Comparator.comparing((Integer p) -> !stalls.containsKey(p))
                     .thenComparing(p -> -owners.get(p).size())
                     .thenComparing(p -> p);
             for (int p : owners.keySet().stream()
@@ -226,7 +227,8 @@ final class ConsumerGroups {
                 page.put("owner", StateChanges.values(changes.inOrder(), owner -> owner));
                 page.put(
                         "stalls",
-                        group.stalls.getOrDefault(p, new LongestGaps(0)).forPage(seconds));
+                        LongestGaps.of(stalls.getOrDefault(p, List.of()), DRAWN_STALLS)
+                                .forPage(seconds));
                 partitions.add(page);
             }
         });

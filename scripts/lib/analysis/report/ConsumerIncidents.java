@@ -5,11 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.analysis.outage.Gap;
+import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.Wait;
 import scripts.lib.analysis.report.ConsumerGroups.Fault;
 import scripts.lib.analysis.report.Incident.Phase;
+import scripts.lib.core.events.Event;
 
-/** Builds the incidents for killed and paused consumers, each with the longest processing stall that followed. */
+/** Builds the incidents for killed and paused consumers, and for faults that stalled consumers more than writes. */
 final class ConsumerIncidents {
     /** Events that are at most this far apart are treated as simultaneous. */
     private static final long SIMULTANEOUS_US = 1_000_000;
@@ -36,6 +38,47 @@ final class ConsumerIncidents {
             incidents.add(toIncident(firstNumber + i, batches.get(i), nextFaultUs));
         }
         return incidents;
+    }
+
+    /** Returns the consumers' stall after a fault of the cluster, unless they have only waited for the late writes. */
+    Optional<Incident> afterOutage(Outage outage, Incident ofWrites) {
+        return outage.consumers().stream()
+                .flatMap(group -> group.worst().stream())
+                .max(Comparator.comparing(Gap::ms))
+                .filter(stall -> stall.ms() / 1e3 - ofWrites.seconds() >= SIMULTANEOUS_US / 1e6)
+                .map(stall -> new Incident(
+                        ofWrites.number(),
+                        translator.translate("wait.of-consumers", ofWrites.title()),
+                        ofWrites.state(),
+                        ofWrites.atSeconds(),
+                        new Incident.Wait(
+                                run.seconds(Event.micros(stall.from())),
+                                phasesOf(stall),
+                                !outage.consumerStall().isClose()),
+                        "",
+                        ofWrites.isProvisional(),
+                        true));
+    }
+
+    private List<Phase> phasesOf(Gap stall) {
+        List<Phase> phases = new ArrayList<>();
+        stall.phases().ms().forEach((phase, ms) -> {
+            if (ms > 0) {
+                phases.add(new Phase(phase, ms / 1e3, describe(phase)));
+            }
+        });
+        return phases;
+    }
+
+    private String describe(Gap.Phase phase) {
+        return switch (phase) {
+            case BEFORE -> translator.translate("phase-name.before");
+            case QUORUM, ELECT, LEAD -> translator.translate("wait.new-leaders");
+            case COMMIT -> translator.translate("wait.commit");
+            case OWNER -> translator.translate("wait.new-owner");
+            case ACK, RECORD -> translator.translate("wait.processing-resumed");
+            case OPEN -> translator.translate("wait.consumers-open");
+        };
     }
 
     /** A kill and a pause never share a batch, even if they are simultaneous. */
@@ -76,19 +119,20 @@ final class ConsumerIncidents {
         // A consumer can report its last batch shortly after the fault, which doesn't prove a recovery.
         if (progress == RunProgress.RUNNING && first.time() + SIMULTANEOUS_US > run.consumers.processedUntil()) {
             String remark = translator.translate("pending.consumers");
-            return new Incident(number, name, state, faultSeconds, wait, remark, true);
+            return new Incident(number, name, state, faultSeconds, wait, remark, true, true);
         }
 
         String noWaitRemark = first.time() > run.consumers.processedUntil()
                 ? translator.translate("wait.nothing-processed")
                 : translator.translate("wait.no-consumer-stall");
-        return new Incident(number, name, state, faultSeconds, wait, noWaitRemark, false);
+        return new Incident(number, name, state, faultSeconds, wait, noWaitRemark, false, true);
     }
 
     /** Finds the stall that lasts longest after the fault, ignoring stalls that start closer to the next fault. */
     private Optional<Wait> findLongestStall(long faultUs, long nextFaultUs) {
-        return run.consumers
-                .stalls()
+        return run.analysis().consumerStalls().values().stream()
+                .flatMap(partitions -> partitions.values().stream())
+                .flatMap(ConsumerGroups::drawnStalls)
                 .filter(stall -> stall.to() > faultUs && stall.from() - faultUs < nextFaultUs - stall.from())
                 .max(Comparator.comparingLong(stall -> stall.to() - Math.max(stall.from(), faultUs)));
     }
@@ -112,7 +156,10 @@ final class ConsumerIncidents {
         String description = outlastsNextFault
                 ? translator.translate("wait.next-fault")
                 : translator.translate("wait.processing-resumed");
-        Phase afterFault = new Phase(Gap.Phase.OWNER, (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
+        double seconds = (endUs - stall.from()) / 1e6 - secondsBeforeFault;
+        Phase afterFault = stall.ended() || outlastsNextFault
+                ? new Phase(Gap.Phase.OWNER, seconds, description)
+                : new Phase(Gap.Phase.OPEN, seconds, translator.translate("wait.consumers-open"));
 
         if (secondsBeforeFault == 0) {
             return List.of(afterFault);

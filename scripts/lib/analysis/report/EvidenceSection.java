@@ -2,6 +2,8 @@ package scripts.lib.analysis.report;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 
 /** Renders a table that the lab has written, followed by its explanations. */
@@ -24,9 +26,22 @@ final class EvidenceSection {
 
         return Html.of("div")
                 .with("class", "evidence")
+                .with("data-type", evidence.type())
                 .add(Html.of("h2", title))
                 .add(Html.of("div").add(table))
                 .addAll(elements("p", evidence.list("explanations")));
+    }
+
+    /** Returns the number and the title of each fault that hasn't met its SLOs. */
+    static Stream<String> missedFaults(Event table) {
+        return table.objects("rows").stream()
+                .filter(row -> table.type().equals("slo-table") && Boolean.TRUE.equals(row.value("anomaly")))
+                .limit(MAX_ITEMS)
+                .map(row -> row.list("cells").stream()
+                        .limit(2)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" "))
+                        .strip());
     }
 
     private static Html row(String cellTag, List<?> cells) {

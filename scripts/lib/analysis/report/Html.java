@@ -53,6 +53,21 @@ public final class Html {
         return this;
     }
 
+    /** Appends a sentence in which backticks mark code. */
+    public Html textWithCode(String sentence) {
+        String[] parts = sentence.split("`", -1);
+        for (int index = 0; index < parts.length; index++) {
+            if (index % 2 == 0) {
+                text(parts[index]);
+            } else if (index < parts.length - 1) {
+                add(of("code", parts[index]));
+            } else {
+                text("`" + parts[index]);
+            }
+        }
+        return this;
+    }
+
     /** Appends the child's current markup. Later changes to the child have no effect on this element. */
     public Html add(Html child) {
         content.append(child);

@@ -15,6 +15,7 @@ import scripts.lib.analysis.outage.Gap;
  * @param longestWait the wait of the partition that waited longest; it has no phases if no client waited
  * @param noWaitRemark the text that replaces the bar if no client waited
  * @param isProvisional true if the run is in progress, and clients may turn out to wait longer than is known so far
+ * @param isConsumerStall true if records waited for a consumer rather than for an acknowledgement
  */
 public record Incident(
         int number,
@@ -23,7 +24,8 @@ public record Incident(
         double atSeconds,
         Wait longestWait,
         String noWaitRemark,
-        boolean isProvisional) {
+        boolean isProvisional,
+        boolean isConsumerStall) {
     /** The number of an incident for a stall that no fault explains. */
     static final int NO_FAULT = 0;
 
@@ -53,7 +55,9 @@ public record Incident(
             case LEAD -> translator.translate("phase-name.lead");
             case ACK -> translator.translate("phase-name.ack");
             case OWNER -> translator.translate("phase-name.owner");
-            case OPEN, COMMIT, RECORD -> translator.translate("phase-name.open");
+            case COMMIT -> translator.translate("phase-name.commit");
+            case RECORD -> translator.translate("phase-name.record");
+            case OPEN -> translator.translate("phase-name.open");
         };
     }
 
@@ -86,11 +90,6 @@ public record Incident(
 
     public boolean isOver() {
         return !hasPhase(Gap.Phase.OPEN);
-    }
-
-    /** Returns true if records waited for a consumer rather than for an acknowledgement. */
-    public boolean isConsumerStall() {
-        return hasPhase(Gap.Phase.OWNER);
     }
 
     public boolean hasPhase(Gap.Phase kind) {

@@ -107,8 +107,16 @@ final class IncidentBars {
     private String describeOmitted(List<Incident> all, List<Incident> shown) {
         String selection = translator.translate(
                 "bars.limit",
-                shown.stream().filter(Incident::isFault).count(),
-                all.stream().filter(Incident::isFault).count());
+                shown.stream()
+                        .filter(Incident::isFault)
+                        .map(Incident::number)
+                        .distinct()
+                        .count(),
+                all.stream()
+                        .filter(Incident::isFault)
+                        .map(Incident::number)
+                        .distinct()
+                        .count());
         if (all.stream().anyMatch(incident -> incident.isProvisional() && !shown.contains(incident))) {
             return selection + " " + translator.translate("pending.other-faults");
         }

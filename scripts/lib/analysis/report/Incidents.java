@@ -61,7 +61,11 @@ final class Incidents {
         String state = new FaultSummary(run, translator).describeState(outage);
         boolean isProvisional = isProvisional(outage);
         String remark = isProvisional ? translator.translate("pending.writes") : noWaitRemark(outage);
-        incidents.add(new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional));
+        var ofWrites = new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional, false);
+        incidents.add(ofWrites);
+        new ConsumerIncidents(run, progress, translator)
+                .afterOutage(outage, ofWrites)
+                .ifPresent(incidents::add);
     }
 
     /**
@@ -154,7 +158,8 @@ final class Incidents {
     private void addUnexplainedStall(Gap stall) {
         double seconds = stall.ms() / 1000;
         if (seconds < MIN_UNEXPLAINED_STALL_SECONDS
-                || incidents.stream().anyMatch(incident -> incident.seconds() >= seconds)) {
+                || incidents.stream()
+                        .anyMatch(incident -> !incident.isConsumerStall() && incident.seconds() >= seconds)) {
             return;
         }
 
@@ -166,6 +171,6 @@ final class Incidents {
 
         String state = translator.translate("wait.unexplained");
         String title = stall.name() + ", " + state;
-        incidents.add(new Incident(Incident.NO_FAULT, title, state, startSeconds, wait, "", false));
+        incidents.add(new Incident(Incident.NO_FAULT, title, state, startSeconds, wait, "", false, false));
     }
 }

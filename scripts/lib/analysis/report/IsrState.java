@@ -1,7 +1,7 @@
 package scripts.lib.analysis.report;
 
 import java.util.Set;
-import scripts.lib.analysis.events.RunEvent;
+import scripts.lib.core.parsed.RunEvent;
 
 /**
  * The state of all replicas, without the time at which it was seen.

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.IntStream;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.report.StateChanges.Change;
 import scripts.lib.cluster.network.Link;
-import scripts.lib.faults.timeline.LinkState;
+import scripts.lib.core.parsed.LinkState;
+import scripts.lib.core.parsed.RunEvent;
 
 /** Records when each network link between two nodes was cut, slow or up. */
 final class LinkTimelines {

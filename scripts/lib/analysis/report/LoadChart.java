@@ -9,7 +9,7 @@ import java.util.function.LongToDoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import scripts.lib.analysis.events.RunEvent.Latency;
+import scripts.lib.core.parsed.RunEvent.Latency;
 
 /** Adds up a run's load tests over time, and reduces the result to a size that a page can draw. */
 final class LoadChart {

@@ -6,9 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import scripts.lib.analysis.events.RunEvent.LoadWindow;
+import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Track;
 import scripts.lib.analysis.outage.Wait;
+import scripts.lib.core.parsed.RunEvent.LoadWindow;
 
 /** Joins the reporting intervals in a run's events into the load tests that wrote them. */
 final class LoadWindows {
@@ -36,6 +37,9 @@ final class LoadWindows {
         Map<String, List<LoadChart.Step>> testsByRun = new HashMap<>();
         windows.sort(Comparator.comparingLong(LoadWindow::to).thenComparingInt(LoadWindow::hashCode));
 
+        Map<String, Double> highestRates =
+                windows.stream().collect(Collectors.toMap(LoadWindow::run, LoadWindows::meanRate, Math::max));
+
         LoadWindow previous = null;
         for (LoadWindow interval : windows) {
             // A file that is given twice repeats its events.
@@ -52,7 +56,8 @@ final class LoadWindows {
                 if (test.isEmpty()) {
                     tests.add(test);
                 }
-                addSteps(interval, from, interval.recordsStalls() ? allPartitions.after(from) : List.of(), test);
+                List<Wait> stalls = interval.recordsStalls() ? allPartitions.after(from) : List.of();
+                addSteps(interval, from, stalls, highestRates.get(interval.run()), test);
             }
         }
         return tests;
@@ -75,9 +80,24 @@ final class LoadWindows {
         return test.get(test.size() - 1).to();
     }
 
-    /** The rate is zero during a stall of all partitions. At other times, only the interval's mean rate is known. */
-    private static void addSteps(LoadWindow window, long from, List<Wait> stalls, List<LoadChart.Step> test) {
-        double rate = window.records() * 1e6 / Math.max(1, window.to() - window.from());
+    private static double meanRate(LoadWindow window) {
+        return window.records() * 1e6 / Math.max(1, window.to() - window.from());
+    }
+
+    /**
+     * The rate is zero during a stall of all partitions, so the interval's records belong to the rest of its time.
+     *
+     * @param highestRate keeps the backlog after a stall from being drawn as a spike that no interval has measured
+     */
+    private static void addSteps(
+            LoadWindow window, long from, List<Wait> stalls, double highestRate, List<LoadChart.Step> test) {
+        long stalled = stalls.stream()
+                .takeWhile(stall -> stall.from() < window.to())
+                .mapToLong(stall -> Math.min(window.to(), stall.to()) - Math.max(from, stall.from()))
+                .sum();
+        long flowing = Math.max(1, window.to() - window.from() - stalled);
+        double rate = Math.min(highestRate, window.records() * 1e6 / flowing);
+
         long position = from;
         for (Wait stall : stalls) {
             if (stall.from() >= window.to()) {

@@ -46,6 +46,10 @@ final class OutageRows {
         known.forEach((moment, time) -> page.put(moment, seconds.applyAsDouble(Event.micros(time))));
         page.put("gap", outage.worst() == null ? null : outage.worst().fields().asMap());
 
+        if (!outage.consumers().isEmpty()) {
+            page.put("consumerStall", outage.consumerStall().least() / 1e6);
+        }
+
         Map<String, Object> ranges = new LinkedHashMap<>();
         FIGURES_BY_MOMENT.forEach((moment, figure) -> {
             Range range = outage.figure(figure);

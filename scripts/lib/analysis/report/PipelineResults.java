@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.checks.verdict.Check;
 import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.Count;
 import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 
 /** Collects what a run's verdict depends on besides its checks: the objectives, and the unchecked records. */
 final class PipelineResults {
@@ -45,6 +45,10 @@ final class PipelineResults {
         if (objectives.stream().filter(line -> line.severity() == severity).count() < MAX_OBJECTIVES) {
             objectives.add(new StatusLine(severity, objective.text()));
         }
+    }
+
+    boolean hasObjectives() {
+        return !objectives.isEmpty();
     }
 
     void addAcknowledgement(RunEvent.Ack ack) {

@@ -108,16 +108,25 @@ final class ReportHeader {
                     .add(Html.of("p", ""));
         }
 
-        return Html.of("div")
+        Html verdict = Html.of("div")
                 .with("class", "verdict " + headline.severity())
-                .add(Html.of(headingTag, headline.sentence()))
-                .add(Html.of("p", ReportTranslator.paragraph(headline.explanation())));
+                .add(Html.of(headingTag, headline.sentence()));
+        List<String> missed =
+                run.tables().stream().flatMap(EvidenceSection::missedFaults).toList();
+        if (missed.isEmpty()) {
+            return verdict.add(Html.of("p").textWithCode(ReportTranslator.paragraph(headline.explanation())));
+        }
+
+        // Each sentence of a drill's explanation is a paragraph about one cause.
+        verdict.add(Html.of("p", translator.translate("headline.missed-faults", String.join("; ", missed))));
+        headline.explanation().forEach(cause -> verdict.add(Html.of("p").textWithCode(cause)));
+        return verdict;
     }
 
     private static Html renderStatusLines(List<StatusLine> lines) {
         Html list = Html.of("ul").with("class", "checks");
         for (StatusLine line : lines) {
-            list.add(Html.of("li", line.withoutPeriod()).with("class", line.severity()));
+            list.add(Html.of("li").textWithCode(line.withoutPeriod()).with("class", line.severity()));
         }
         return list;
     }

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import scripts.lib.analysis.events.Doubt;
+import scripts.lib.analysis.events.GroupEvents;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
@@ -82,7 +83,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     private Optional<VerdictFile> followedVerdict = Optional.empty();
 
     public ReportRun(String name) {
-        this(name, new RunModel(false));
+        this(name, new RunModel(GroupEvents.Detail.STALLS));
     }
 
     private ReportRun(String name, RunModel model) {
@@ -92,7 +93,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Returns the run that a folder holds, its files not listed yet. */
     public static ReportRun ofFolder(Path folder) {
-        return of(folder, new RunModel(false));
+        return of(folder, new RunModel(GroupEvents.Detail.STALLS));
     }
 
     /**
@@ -100,7 +101,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
      * lab's own files, since its folder may have others.
      */
     public static ReportRun ofEnded(Path folder) {
-        ReportRun run = of(folder, new RunModel(true));
+        ReportRun run = of(folder, new RunModel(GroupEvents.Detail.EVERY_RECORD));
         run.own = Set.of("events.jsonl", "perf.hlog");
         return run;
     }

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import scripts.lib.analysis.events.RunEvent;
+import scripts.lib.analysis.events.GroupEvents;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
@@ -24,6 +24,7 @@ import scripts.lib.checks.verdict.CheckResult;
 import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
@@ -100,12 +101,15 @@ final class RunModel {
     /** If several runs are compared, their times count from their first faults instead of their starts. */
     OptionalLong alignedAtUs = OptionalLong.empty();
 
+    /** The SLOs that the lab has declared. This is empty if its release didn't do so. */
+    private Optional<List<String>> objectives = Optional.empty();
+
+    private boolean isAnalyzed;
     private OutageAnalysis analysis;
     private long analyzedVersion;
 
-    /** @param hasGroupCosts whether the analysis includes what the faults cost the consumer groups */
-    RunModel(boolean hasGroupCosts) {
-        evidence = new RunEvidence(hasGroupCosts);
+    RunModel(GroupEvents.Detail detail) {
+        evidence = new RunEvidence(detail);
         timeline = evidence.timeline;
     }
 
@@ -145,7 +149,8 @@ final class RunModel {
      * @param input identifies the file that has the event
      */
     void accept(Object input, Event event) {
-        switch (evidence.add(input, event)) {
+        RunEvent parsed = evidence.add(input, event);
+        switch (parsed) {
             case RunEvent.Ack ack -> {
                 acks.add(ack);
                 pipeline.addAcknowledgement(ack);
@@ -183,9 +188,12 @@ final class RunModel {
                 from = Math.min(from, link.at());
             }
             case RunEvent.Group group -> consumers.add(group);
+            case RunEvent.Witnessed witnessed -> consumers.add(witnessed);
+            case RunEvent.Analyzed _ -> isAnalyzed = true;
             case RunEvent.RefusedCommit(long at) -> consumers.commitRefused(at);
             case RunEvent.Experiment experiment -> {
                 setup = experiment.setup();
+                objectives = experiment.objectives();
                 brokerSettings = experiment.brokerSettings();
                 clientSettings = experiment.clientSettings();
             }
@@ -194,6 +202,7 @@ final class RunModel {
             case RunEvent.Objective objective -> pipeline.addObjective(objective);
             case RunEvent.Expectation expectation -> addExpectation(expectation);
             case RunEvent.Unchecked(String text) when unchecked.size() < MANY -> unchecked.add(text);
+            case RunEvent.WireFault _ -> unknown(event);
             case RunEvent.Busy(double ms) -> busyMs += ms;
             case RunEvent.Other(Event other) ->
                 ResultReader.read(other).ifPresentOrElse(result -> addResult(result, other), () -> unknown(other));
@@ -201,10 +210,12 @@ final class RunModel {
                     RunEvent.Unchecked _,
                     RunEvent.VoterBack _,
                     RunEvent.Settled _,
+                    RunEvent.Stopping _,
+                    RunEvent.Mystery _,
                     RunEvent.Ignored _ -> {}
         }
 
-        powerCuts.accept(event);
+        powerCuts.accept(parsed);
         events++;
         include(event.time());
     }
@@ -310,6 +321,14 @@ final class RunModel {
     String producerAcks(Optional<VerdictFile> verdictFile) {
         String seen = String.join(", ", ackSettings);
         return seen.isEmpty() ? verdictFile.map(VerdictFile::acks).orElse("") : seen;
+    }
+
+    /** A run of an earlier release may have had objectives, unless its events go on past its verdict. */
+    boolean lacksObjectiveResults() {
+        boolean mayHaveObjectives = objectives
+                .map(declared -> !declared.isEmpty())
+                .orElse(setup.containsKey("producerSettings") && !isAnalyzed);
+        return mayHaveObjectives && !pipeline.hasObjectives();
     }
 
     boolean lacksDeliveryCheck() {

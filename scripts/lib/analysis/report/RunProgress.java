@@ -35,7 +35,8 @@ enum RunProgress {
         }
 
         Instant nextStepDeadline = Event.instant(lastStepEndUs).plus(MAX_PAUSE_BETWEEN_STEPS);
-        return run.verdicts.has(Check.REPLICAS) || Instant.now().isAfter(nextStepDeadline);
+        return (run.verdicts.has(Check.REPLICAS) && !run.lacksObjectiveResults())
+                || Instant.now().isAfter(nextStepDeadline);
     }
 
     /** A run of standalone scripts has ended if all its clients are checked, and no write or failure came later. */

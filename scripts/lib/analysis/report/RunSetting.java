@@ -16,6 +16,9 @@ import scripts.lib.core.events.Event;
  * @param description combines the name and value, such as "acks=all"; empty if only comparisons show the setting
  */
 record RunSetting(String name, String value, String description) {
+    private static final String FAILOVER_TIMEOUTS =
+            "(controller:)?(broker\\.session|controller\\.quorum\\.fetch)\\.timeout\\.ms";
+
     /**
      * Returns the known settings of a run. Runs from earlier releases lack some of them in their {@code experiment}
      * event, so the other events and the verdict file serve as a fallback.
@@ -27,6 +30,8 @@ record RunSetting(String name, String value, String description) {
                 setup.text("scenario", verdictFile.map(VerdictFile::scenario).orElse(""));
         String kafkaVersion = setup.text("kafka", "");
         String timeouts = setup.text("timeouts", String.join(", ", run.timeouts));
+        boolean hasOwnTimeouts = timeouts.equals("default")
+                && run.brokerSettings.keySet().stream().anyMatch(name -> name.matches(FAILOVER_TIMEOUTS));
         String acks = run.producerAcks(verdictFile);
         String minIsr = setup.text("minInSync", "");
 
@@ -39,8 +44,10 @@ record RunSetting(String name, String value, String description) {
                         new RunSetting("Kafka", kafkaVersion, "Kafka " + kafkaVersion),
                         new RunSetting(
                                 translator.translate("setting.timeouts"),
-                                timeouts,
-                                translator.translate("setting.timeouts-value", timeouts)),
+                                hasOwnTimeouts ? translator.translate("setting.own") : timeouts,
+                                hasOwnTimeouts
+                                        ? translator.translate("setting.own-timeouts")
+                                        : translator.translate("setting.timeouts-value", timeouts)),
                         new RunSetting("acks", acks, "acks=" + acks),
                         new RunSetting("min ISR", minIsr, "min ISR " + minIsr),
                         new RunSetting(

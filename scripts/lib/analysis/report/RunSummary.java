@@ -91,6 +91,9 @@ record RunSummary(
                     .ifPresent(doubts::add);
         }
 
+        if (verdictFile.isEmpty() && run.lacksObjectiveResults()) {
+            doubts.add(translator.translate("check.objectives-missing"));
+        }
         run.pipeline
                 .gatedAt
                 .filter(at -> run.outages().stream()

@@ -2,8 +2,10 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
@@ -36,7 +38,13 @@ final class TimelineMarkers {
     static List<Map<String, Object>> of(RunModel run, List<Incident> incidents, ReportTranslator translator) {
         TimelineMarkers timeline = new TimelineMarkers(run, translator);
         List<Incident> worst = Incident.worst(incidents);
-        incidents.stream().filter(Incident::isFault).forEach(fault -> timeline.addFault(fault, worst));
+        // A fault has a second incident if it has stalled the consumers for longer.
+        Set<Integer> marked = new HashSet<>();
+        for (Incident incident : incidents) {
+            if (incident.isFault() && marked.add(incident.number())) {
+                timeline.addFault(incident, worst);
+            }
+        }
         timeline.addNodeRecoveries();
         run.outages().forEach(timeline::addLinkRecovery);
 
@@ -47,7 +55,11 @@ final class TimelineMarkers {
     }
 
     private void addFault(Incident fault, List<Incident> worst) {
-        markers.add(new Marker(fault.atSeconds(), fault.title(), false, worst.contains(fault)));
+        markers.add(new Marker(
+                fault.atSeconds(),
+                fault.title(),
+                false,
+                worst.stream().anyMatch(other -> other.number() == fault.number())));
     }
 
     private void addRecovery(long timeUs, String text) {

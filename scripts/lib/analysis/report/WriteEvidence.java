@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import scripts.lib.analysis.events.RunEvent;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.Track;
 import scripts.lib.analysis.outage.Writes;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.core.writes.Stall;
 
 /** Tells the dashboard which writers are running, and whether their writes are acknowledged. */
@@ -30,14 +32,21 @@ final class WriteEvidence {
         return writes.writers.stream().anyMatch(writer -> !writer.hasEnded());
     }
 
-    /** Returns true if every partition that has ever acknowledged a record has done so after this time too. */
+    /** Returns true if every partition that a running writer has used has acknowledged a record after this time too. */
     boolean areAllWrittenSince(long timeUs) {
         long confirmed = countWrittenSince(timeUs);
         return confirmed > 0 && confirmed == written().count();
     }
 
     private Stream<Track> written() {
-        return writes.partitions.values().stream().filter(track -> track.lastProgress() > 0);
+        Set<String> topics = writes.writers.stream()
+                .filter(writer -> !writer.hasEnded() || !isAnyRunning())
+                .map(Writes.Writer::topic)
+                .collect(Collectors.toSet());
+        return writes.partitions.entrySet().stream()
+                .filter(partition -> topics.contains(partition.getKey().topic()))
+                .map(Map.Entry::getValue)
+                .filter(track -> track.lastProgress() > 0);
     }
 
     private long countWrittenSince(long timeUs) {

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,6 +22,8 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.parsed.EventParser;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
@@ -94,6 +95,10 @@ public record FaultWindow(int node, String mode, long at, long until) {
 
     /** Reads the faults out of a run's events, in the order of their lines. Events of other types are ignored. */
     static final class Reader {
+        /** A power cut counts as the kill with which it starts. */
+        private static final Set<String> NEEDED_TYPES =
+                Set.of("fault", "restored", "link", "isr", "leader", "node", "voter-back");
+
         private final FaultTimeline timeline = new FaultTimeline();
 
         /** At these times, no node had a fault and every replica was in sync. */
@@ -117,21 +122,16 @@ public record FaultWindow(int node, String mode, long at, long until) {
         }
 
         private void accept(Event event) {
-            if (event.isOfLedger()) {
+            if (event.isOfLedger() || !NEEDED_TYPES.contains(event.type())) {
                 return;
             }
 
-            timeline.signsOfLife.accept(event);
-            switch (event.type()) {
-                case "fault", "restored", "link" -> timeline.accept(event);
-                case "isr" -> {
-                    long atMicros = event.at();
-                    boolean isInSync = Objects.equals(event.value("inSync"), event.value("replicas"));
-                    if (isInSync && timeline.activeAt(FaultTimeline.NEVER).isEmpty()) {
-                        inSyncMicros.add(atMicros);
-                    }
-                }
-                default -> {}
+            RunEvent parsed = EventParser.parse(event);
+            timeline.accept(parsed);
+            if (parsed instanceof RunEvent.Isr seen
+                    && seen.replicas().inSync() == seen.replicas().all()
+                    && timeline.activeAt(FaultTimeline.NEVER).isEmpty()) {
+                inSyncMicros.add(seen.at());
             }
         }
 

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.TextFile;
-import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.parsed.EventParser;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.model.Fault.Effect;
 import scripts.lib.faults.timeline.FaultTimeline;
 
@@ -31,17 +32,16 @@ public final class PowerCuts {
     private boolean lacksEligibleLeaders;
     private long minInSyncReplicas = DEFAULT_MIN_IN_SYNC_REPLICAS;
 
-    public void accept(Event event) {
-        switch (event.text("type", "")) {
-            case "experiment" -> {
+    public void accept(RunEvent event) {
+        switch (event) {
+            case RunEvent.Experiment experiment -> {
                 isLabRun = true;
-                minInSyncReplicas = event.whole("minInSync", minInSyncReplicas);
-
+                minInSyncReplicas = experiment.minInSync().orElse(minInSyncReplicas);
                 // New clusters have Eligible Leader Replicas since Kafka 4.1.
-                lacksEligibleLeaders = Stream.of(event.text("kafka", "").split(", "))
+                lacksEligibleLeaders = Stream.of(experiment.kafka().split(", "))
                         .anyMatch(version -> BrokerJars.isBefore(version, 4, 1));
             }
-            case "fault", "power-cut", "power-cut-undone", "restored" -> timeline.accept(event);
+            case RunEvent.NodeChange change -> timeline.accept(change);
             default -> {
                 return;
             }
@@ -92,7 +92,7 @@ public final class PowerCuts {
 
         PowerCuts powerCuts = new PowerCuts();
         try (InputStream in = TextFile.open(events)) {
-            new EventReader(powerCuts::accept, damage -> {}).readAll(in);
+            new EventReader(event -> powerCuts.accept(EventParser.parse(event)), damage -> {}).readAll(in);
         } catch (IOException e) {
             // The events only help to explain a loss. The verdict itself needs just the ledger.
             return PowerLoss.HARMLESS;

@@ -13,12 +13,12 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.parsed.GroupEvent;
 
 /**
  * Builds the history of a consumer group from its events, which must arrive in time order. The history shows who owned
- * each partition, when partitions were unassigned, and how long records waited to be processed.
+ * each partition, and when partitions were unassigned. It feeds the records' first processing to its {@link #stalls}.
  *
  * <p>The events can come from a running group or from a file. The history doesn't store individual records. All times
  * are in microseconds.
@@ -57,20 +57,14 @@ public final class GroupHistory {
         }
     }
 
-    /**
-     * A period in which a partition's records waited to be processed. It starts at the latest of three times: when the
-     * first record was sent, when the previous records were processed, and when the group became fully assigned.
-     *
-     * @param previousProcessedMicros when the previous records were processed, or 0 if there were none
-     * @param endedBy the records that ended the wait by being processed for the first time
-     */
-    public record Wait(long fromMicros, long previousProcessedMicros, GroupEvent.Processed endedBy) {
-        public long toMicros() {
-            return endedBy.timeMicros();
+    /** @param endedBy the records that ended the wait by being processed for the first time */
+    public record Wait(ConsumerStallMeter.Stall stall, GroupEvent.Processed endedBy) {
+        public long fromMicros() {
+            return stall.fromMicros();
         }
 
-        public long durationMicros() {
-            return toMicros() - fromMicros;
+        public long toMicros() {
+            return stall.toMicros();
         }
     }
 
@@ -81,7 +75,6 @@ public final class GroupHistory {
     private static final class Progress {
         private long nextOffset;
         private long epoch = GroupEvent.Offsets.UNKNOWN_EPOCH;
-        private long processedUntilMicros;
 
         /** Offsets from a later leader epoch belong to new records, even if the group has passed those offsets. */
         private boolean hasProcessed(GroupEvent.Offsets offsets) {
@@ -91,7 +84,6 @@ public final class GroupHistory {
         private void advance(GroupEvent.Processed processed) {
             nextOffset = processed.offsets().last() + 1;
             epoch = processed.offsets().epoch();
-            processedUntilMicros = Math.max(processedUntilMicros, processed.untilMicros());
         }
 
         private void resetOffsets() {
@@ -99,6 +91,8 @@ public final class GroupHistory {
             epoch = GroupEvent.Offsets.UNKNOWN_EPOCH;
         }
     }
+
+    public final ConsumerStallMeter stalls = new ConsumerStallMeter();
 
     private final int expectedPartitions;
 
@@ -112,7 +106,6 @@ public final class GroupHistory {
     private final NavigableSet<Long> rebalanceEndsMicros = new TreeSet<>();
 
     private final Map<TopicPartition, Progress> progressByPartition = new HashMap<>();
-    private Wait longestWait;
 
     private final Map<String, Long> pendingCommitStartsMicros = new TreeMap<>();
     private final List<LateCommit> completedCommits = new ArrayList<>();
@@ -137,9 +130,15 @@ public final class GroupHistory {
         this.expectedPartitions = expectedPartitions;
     }
 
-    /** Makes no record count as waiting before this time. Call this before the first event. */
+    /** Makes no record count as waiting before this time. */
     public synchronized void measureFrom(long micros) {
         settledMicros = micros;
+        stalls.forgetLongest();
+        updateReadiness();
+    }
+
+    private void updateReadiness() {
+        stalls.countFrom(Math.max(fullyAssignedMicros(), settledMicros));
     }
 
     public synchronized long settledMicros() {
@@ -156,21 +155,9 @@ public final class GroupHistory {
             onCommit(commit);
         } else if (event instanceof GroupEvent.Change change) {
             onChange(change);
+            updateReadiness();
         }
         return Optional.empty();
-    }
-
-    /** Returns the longest wait in any partition, or null if no records have been processed. */
-    public synchronized Wait longestWait() {
-        return longestWait;
-    }
-
-    /** Returns, for each partition, when the group last processed new records. */
-    public synchronized Stream<Long> lastProcessedMicros() {
-        List<Long> snapshot = progressByPartition.values().stream()
-                .map(progress -> progress.processedUntilMicros)
-                .toList();
-        return snapshot.stream();
     }
 
     /** Returns the successive owners of each partition that has ever been assigned. */
@@ -256,18 +243,13 @@ public final class GroupHistory {
         }
         if (fullyAssignedMicros == UNSET) {
             fullyAssignedMicros = processed.timeMicros();
-        }
-
-        long groupReadyMicros = Math.max(progress.processedUntilMicros, Math.max(fullyAssignedMicros, settledMicros));
-        long waitingSinceMicros = Math.max(processed.sentMicros(), groupReadyMicros);
-        Wait wait = new Wait(
-                Math.min(processed.timeMicros(), waitingSinceMicros), progress.processedUntilMicros, processed);
-        if (longestWait == null || wait.durationMicros() > longestWait.durationMicros()) {
-            longestWait = wait;
+            updateReadiness();
         }
 
         progress.advance(processed);
-        return Optional.of(wait);
+        var stall = stalls.handled(
+                processed.partition(), processed.sentMicros(), processed.timeMicros(), processed.untilMicros());
+        return Optional.of(new Wait(stall, processed));
     }
 
     /** Merges a member's consecutive commits into one wait, which ends with the first response. */

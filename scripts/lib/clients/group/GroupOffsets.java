@@ -120,15 +120,23 @@ public final class GroupOffsets {
 
     /** Returns how many offsets the group is behind the log's end. */
     public long lag() throws Exception {
+        return lags().values().stream().mapToLong(lag -> lag.end - lag.position).sum();
+    }
+
+    record Lag(long position, long end) {}
+
+    /** Returns the partitions in which the group is behind the log's end. */
+    Map<TopicPartition, Lag> lags() throws Exception {
         Map<TopicPartition, Long> committed = committed();
         Map<TopicPartition, Long> starts = ends(OffsetSpec.earliest());
-        long lag = 0;
-        for (var end : ends(OffsetSpec.latest()).entrySet()) {
-            long start = starts.get(end.getKey());
-            long position = Math.max(start, committed.getOrDefault(end.getKey(), start));
-            lag += Math.max(0, end.getValue() - position);
-        }
-        return lag;
+        Map<TopicPartition, Lag> lags = new HashMap<>();
+        ends(OffsetSpec.latest()).forEach((partition, end) -> {
+            long position = Math.max(starts.get(partition), committed.getOrDefault(partition, 0L));
+            if (position < end) {
+                lags.put(partition, new Lag(position, end));
+            }
+        });
+        return lags;
     }
 
     /** Has a share group begin here, where it has no offset yet: it would begin with what is written from now on. */

@@ -3,6 +3,7 @@ package scripts.lib.clients.group;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.parsed.GroupEvent;
 import scripts.lib.core.util.OffsetRanges;
 
 /** Counts the total and distinct records that a group has processed, and measures how long the processing took. */

@@ -7,9 +7,11 @@ import java.util.concurrent.*;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
@@ -18,6 +20,7 @@ import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.Failures;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.parsed.GroupEvent;
 import scripts.lib.core.util.Reporter;
 
 /** A consumer group that processes a topic through failures: starts the members, and follows what they report. */
@@ -76,6 +79,7 @@ public final class ProcessingGroup {
         try (Admin admin = connection.admin()) {
             offsets = new GroupOffsets(admin, options.group, options.topic, options.protocol == GroupProtocol.SHARE);
             begin(admin);
+            long stoppedMicros;
             try {
                 for (int i = 0; i < options.members; i++) {
                     run.add();
@@ -86,13 +90,14 @@ public final class ProcessingGroup {
                 interrupted = true;
             } finally {
                 leaving = true;
+                stoppedMicros = Event.micros(Instant.now());
                 events.liftLimit();
                 run.leaveAll();
                 events.awaitWritten();
             }
             if (failure instanceof Exception e) throw e;
             if (failure != null) throw new ExecutionException(failure);
-            return new Summary(processed.count(), processed.distinctCount(), history, lag());
+            return new Summary(processed.count(), processed.distinctCount(), history, measureLag(stoppedMicros));
         }
     }
 
@@ -352,9 +357,29 @@ public final class ProcessingGroup {
         }
     }
 
-    private long lag() throws InterruptedException {
+    /** Returns the lag, and adds the stalls that haven't ended to the history. */
+    private long measureLag(long stoppedMicros) throws InterruptedException {
         try {
-            return offsets.lag();
+            Map<TopicPartition, GroupOffsets.Lag> lags = offsets.lags();
+            // A share group processes its records in any order, and a group that was never assigned wasn't ready.
+            if (options.protocol != GroupProtocol.SHARE && history.fullyAssignedMicros() > 0) {
+                Map<TopicPartition, Long> positions = new HashMap<>();
+                lags.forEach((partition, lag) -> positions.put(
+                        partition,
+                        Math.max(lag.position(), processed.positions().getOrDefault(partition, 0L))));
+                Properties reader =
+                        connection.client("isolation.level", isolation().toString(), "fetch.max.wait.ms", 0);
+                reader.keySet().removeAll(Set.of("group.id", "group.instance.id", "enable.auto.commit"));
+                WaitingRecords.report(
+                        history.stalls,
+                        positions,
+                        stoppedMicros,
+                        () -> new KafkaConsumer<>(reader, new ByteArrayDeserializer(), new ByteArrayDeserializer()),
+                        connection.timeout());
+            }
+            return lags.values().stream()
+                    .mapToLong(lag -> lag.end() - lag.position())
+                    .sum();
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception unanswered) {
@@ -371,15 +396,18 @@ public final class ProcessingGroup {
                 .map(r -> String.format(Locale.ROOT, "%.1f s", r.durationMicros() / 1e6))
                 .collect(Collectors.joining(", then for "));
         reporter.say("Some partitions had no owner for %s.", times.isEmpty() ? "the entire run" : times);
-        GroupHistory.Wait stall = s.history.longestWait();
         if (hasWaitedForOutput) {
             reporter.say("The longest stall is unknown, because the members had to wait for the output.");
-        } else if (stall != null) {
-            int partition = stall.endedBy().partition().partition();
-            Instant from = Event.instant(stall.fromMicros());
-            reporter.say(
-                    "The longest stall (%.2f s) was in partition %d and began at %s.",
-                    stall.durationMicros() / 1e6, partition, from);
+        } else {
+            s.history
+                    .stalls
+                    .longest()
+                    .ifPresent(stall -> reporter.say(
+                            "The longest stall (%s%.2f s) was in partition %d and began at %s.",
+                            stall.hasEnded() ? "" : "at least ",
+                            stall.durationMicros() / 1e6,
+                            stall.partition().partition(),
+                            Event.instant(stall.fromMicros())));
         }
         reporter.say(
                 "The group's lag is %s.", s.lag < 0 ? "unknown, because its coordinator didn't respond" : "" + s.lag);

@@ -21,19 +21,26 @@ final class FetchTracker {
     /** Clients can abandon a session without closing it, so the least recently used session is evicted. */
     private static final int MAX_SESSIONS = 1000;
 
+    private static final int ANY_PORT = 0;
+
     private final Topics topics;
     private final WitnessedConsumers consumers;
 
     /** All connections share the sessions, because a session outlives its connection. */
     private final Map<Integer, Map<Partition, Long>> fetchOffsetsBySession;
 
-    /** The connection that has last begun to read each partition. All connections share this map too. */
+    /** The connection that has last begun to read each partition from each port. All connections share this map too. */
     private final Map<Source, Socket> latestReaders;
+
+    /** The latest fetch of each partition by each client ID, on any connection. */
+    private final Map<Source, LatestFetch> latestFetches;
 
     private final Socket socket;
 
     /** The proxy has a port for each broker. */
     private record Source(String clientId, Partition partition, int port) {}
+
+    private record LatestFetch(FetchTracker connection, long firstOffset, long offset) {}
 
     /** The highest offset that this connection has reached in each partition. A connection has only one consumer. */
     private final Map<Partition, Long> reachedOffsets = new ConcurrentHashMap<>();
@@ -49,6 +56,7 @@ final class FetchTracker {
                     }
                 }),
                 new ConcurrentHashMap<>(),
+                new ConcurrentHashMap<>(),
                 new Socket());
     }
 
@@ -57,16 +65,18 @@ final class FetchTracker {
             WitnessedConsumers consumers,
             Map<Integer, Map<Partition, Long>> sessions,
             Map<Source, Socket> latestReaders,
+            Map<Source, LatestFetch> latestFetches,
             Socket socket) {
         this.topics = topics;
         this.consumers = consumers;
         fetchOffsetsBySession = sessions;
         this.latestReaders = latestReaders;
+        this.latestFetches = latestFetches;
         this.socket = socket;
     }
 
     FetchTracker forConnection(Socket client) {
-        return new FetchTracker(topics, consumers, fetchOffsetsBySession, latestReaders, client);
+        return new FetchTracker(topics, consumers, fetchOffsetsBySession, latestReaders, latestFetches, client);
     }
 
     ResponseHandler onFetch(Client client, FetchRequestData request) {
@@ -93,11 +103,36 @@ final class FetchTracker {
     private FetchStart advanceTo(Client client, Partition partition, long offset) {
         Long reached = reachedOffsets.get(partition);
         reachedOffsets.merge(partition, offset, Math::max);
-        if (reached == null) {
-            Socket other = latestReaders.put(new Source(client.id(), partition, socket.getLocalPort()), socket);
-            return other == null || other.isClosed() ? FetchStart.FIRST : FetchStart.BESIDE_ANOTHER;
+
+        Source ofClient = new Source(client.id(), partition, ANY_PORT);
+        LatestFetch previous = latestFetches.get(ofClient);
+        long firstOffset = previous != null && previous.connection == this ? previous.firstOffset : offset;
+        latestFetches.put(ofClient, new LatestFetch(this, Math.min(firstOffset, offset), offset));
+
+        if (reached != null) {
+            return offset > reached ? FetchStart.JUMP : FetchStart.CONTINUED;
         }
-        return offset > reached ? FetchStart.JUMP : FetchStart.CONTINUED;
+        Socket other = latestReaders.put(new Source(client.id(), partition, socket.getLocalPort()), socket);
+        if (other != null && !isGone(other)) {
+            return FetchStart.BESIDE_ANOTHER;
+        }
+        return previous != null && takesOver(previous, partition, offset) ? FetchStart.CONTINUED : FetchStart.FIRST;
+    }
+
+    private static boolean isGone(Socket client) {
+        return client.isClosed() || client.isInputShutdown();
+    }
+
+    /**
+     * After a failover, a consumer drops the records that it had fetched ahead from the old leader, and asks the new
+     * one for them. After a timeout, it repeats its last fetch. Neither shows that there is another consumer.
+     */
+    private boolean takesOver(LatestFetch previous, Partition partition, long offset) {
+        FetchTracker earlier = previous.connection;
+        if (earlier.socket.getLocalPort() == socket.getLocalPort()) {
+            return isGone(earlier.socket) && offset == previous.offset && offset > previous.firstOffset;
+        }
+        return offset > previous.firstOffset && offset <= earlier.reachedOffsets.get(partition);
     }
 
     /** Returns the fetch offsets that the request builds on. A full fetch discards the previous session. */
@@ -150,6 +185,7 @@ final class FetchTracker {
             long startOffset = fetchOffset == null ? firstOffset : fetchOffset;
             reachedOffsets.merge(partition, lastOffset + 1, Math::max);
             consumers.onDelivery(client, partition, startOffset, lastOffset + 1);
+            consumers.progress.onDelivery(client, partition, startOffset, records);
             consumers.onEpochsDelivered(client, partition, endsByEpoch);
         }
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class ProxyConnection {
     private static final int HANDLING_TIMEOUT_SECONDS = 5;
 
     private static final int MAX_PENDING_REQUESTS = 100_000;
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     // These are byte positions in a frame, which starts with the size prefix.
     private static final int REQUEST_API_KEY_POSITION = 4;
@@ -86,6 +88,9 @@ final class ProxyConnection {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Client client = new Client("", "");
     private volatile boolean isClientConnected = true;
+
+    /** When the oldest pending request was sent, or when the one before it got its response. */
+    private volatile long waitingSinceNanos;
 
     /**
      * Set after a version 0 SaslHandshake. Both sides then exchange raw SASL tokens without headers. The number of
@@ -124,12 +129,26 @@ final class ProxyConnection {
         // after its last request, and the broker must still be able to read that request.
         forward(clientSocket, this::onRequest, toBroker::shutdownOutput);
         isClientConnected = false;
+        markClientGone();
 
         // The client can no longer receive responses, even if the broker sends them, so it may retry its records.
         abandonRequests();
 
         responseThread.join();
         close();
+    }
+
+    /** A paused broker keeps its end open for long, and the client's next connection must not look like a rival. */
+    private void markClientGone() {
+        try {
+            clientSocket.shutdownInput();
+        } catch (IOException e) {
+            // The socket is already closed.
+        }
+    }
+
+    int brokerPort() {
+        return brokerSocket.getPort();
     }
 
     boolean isClientConnected() {
@@ -199,6 +218,11 @@ final class ProxyConnection {
         PendingRequest request = pendingRequests.poll();
         if (request != null) {
             pendingPermits.release();
+            Duration wait = Duration.ofNanos(System.nanoTime() - waitingSinceNanos);
+            waitingSinceNanos = System.nanoTime();
+            if (wait.compareTo(LONG_WAIT) > 0 && request.api() != null) {
+                observer.onLongWait(client, request.api(), wait);
+            }
         }
         return request;
     }
@@ -273,6 +297,9 @@ final class ProxyConnection {
             request.abandon();
             pendingPermits.release();
         } else {
+            if (pendingRequests.isEmpty()) {
+                waitingSinceNanos = System.nanoTime();
+            }
             pendingRequests.add(request);
         }
 

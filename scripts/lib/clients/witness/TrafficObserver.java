@@ -1,6 +1,7 @@
 package scripts.lib.clients.witness;
 
 import java.net.Socket;
+import java.time.Duration;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
 
@@ -28,6 +29,9 @@ public interface TrafficObserver {
     default String explainInactivity(String proxyAddress) {
         return "";
     }
+
+    /** Is called when a client has got a very late response, or has disconnected instead of waiting any longer. */
+    default void onLongWait(Client client, ApiKeys api, Duration wait) {}
 
     default void onProxyClosing() {}
 

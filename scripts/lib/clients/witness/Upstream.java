@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.IntPredicate;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -42,12 +43,14 @@ public final class Upstream {
         return hasCertificate;
     }
 
-    /** Connects to the first bootstrap server that accepts the connection. */
-    Socket connectToBootstrap() throws IOException {
+    /** Connects to the first bootstrap server that accepts the connection, and whose port isn't avoided. */
+    Socket connectToBootstrap(IntPredicate isAvoided) throws IOException {
         IOException lastFailure = new ConnectException("no bootstrap server");
         for (Node node : bootstrapServers) {
             try {
-                return connect(node.host(), node.port());
+                if (!isAvoided.test(node.port())) {
+                    return connect(node.host(), node.port());
+                }
             } catch (IOException e) {
                 lastFailure = e;
             }

@@ -101,6 +101,10 @@ public final class WitnessLedger implements Closeable {
         return producers.isEmpty() && !consumers.mayHaveCommitted();
     }
 
+    public GroupProgress groupProgress() {
+        return consumers.progress;
+    }
+
     /** Returns the share groups that clients have used so far. */
     public Set<String> shareGroups() {
         return consumers.shareGroups();

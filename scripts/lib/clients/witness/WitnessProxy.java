@@ -3,19 +3,23 @@ package scripts.lib.clients.witness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
+import scripts.lib.cluster.network.PausedPorts;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalPorts;
@@ -31,6 +35,8 @@ import scripts.lib.faults.wire.WireFaults;
  */
 public final class WitnessProxy implements AutoCloseable {
     public static final int MAX_PORT = 65_535;
+
+    private static final int MAX_PAST_CLIENTS = 100;
 
     private interface BrokerConnector {
         Socket connect() throws IOException;
@@ -48,9 +54,11 @@ public final class WitnessProxy implements AutoCloseable {
     private final TrafficObserver observer;
     private final WireFaults faults;
     private final boolean hasFixedPort;
-    private final ServerSocket bootstrapListener;
-    private final Map<String, ServerSocket> listenersByBrokerAddress = new HashMap<>();
+    private final ProxyPort bootstrapListener;
+    private final Map<AddressRewriter.Address, ProxyPort> listenersByBrokerAddress = new HashMap<>();
     private final Set<ProxyConnection> connections = new HashSet<>();
+    private final Set<Client> pastClients = new LinkedHashSet<>();
+    private volatile Optional<NodeImitation> imitation = Optional.empty();
 
     /**
      * Starts listening. Each broker gets the next free port above the bootstrap port.
@@ -93,7 +101,8 @@ public final class WitnessProxy implements AutoCloseable {
         hasFixedPort = address.getPort() != 0;
 
         try {
-            this.bootstrapListener = listen(address, upstream::connectToBootstrap);
+            this.bootstrapListener =
+                    listen(address, () -> upstream.connectToBootstrap(this::isAvoided), Optional.empty());
         } catch (IOException | IllegalArgumentException e) { // An unknown host causes an IllegalArgumentException.
             String hostAndPort = address.getHostString() + ":" + address.getPort();
             throw new Cli.Exit(
@@ -101,20 +110,72 @@ public final class WitnessProxy implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes a dead node refuse connections, and a silent one let them hang, as they would without the proxy. The
+     * bootstrap port leads to a working node. Call this before clients connect.
+     */
+    public WitnessProxy imitateNodes(PausedPorts paused) {
+        return follow(paused, new NodeImitation(paused, false));
+    }
+
+    /**
+     * Disconnects the clients from a paused node at once, so that they stall only until the cluster has failed over.
+     */
+    public WitnessProxy hidePausedNodes(PausedPorts paused) {
+        return follow(paused, new NodeImitation(paused, true));
+    }
+
+    private WitnessProxy follow(PausedPorts paused, NodeImitation nodes) {
+        imitation = Optional.of(nodes);
+        paused.addFollower(new PausedPorts.Follower() {
+            @Override
+            public boolean onPause(int port, boolean hangs) {
+                synchronized (connections) {
+                    connections.stream()
+                            .filter(each -> isHidden(each.brokerPort()))
+                            .forEach(ProxyConnection::close);
+                }
+                return portsFor(port).stream().allMatch(own -> nodes.followPause(own, port));
+            }
+
+            @Override
+            public void onResume(int port) {
+                portsFor(port).forEach(nodes::followResume);
+            }
+        });
+        return this;
+    }
+
+    private boolean isAvoided(int brokerPort) {
+        return imitation.filter(nodes -> nodes.isAvoided(brokerPort)).isPresent();
+    }
+
+    private boolean isHidden(int brokerPort) {
+        return imitation.filter(nodes -> nodes.isHidden(brokerPort)).isPresent();
+    }
+
+    private synchronized List<ProxyPort> portsFor(int brokerPort) {
+        return listenersByBrokerAddress.entrySet().stream()
+                .filter(listener -> listener.getKey().port() == brokerPort)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     /** Returns the bootstrap port for clients. */
     public int port() {
-        return bootstrapListener.getLocalPort();
+        return bootstrapListener.address.getPort();
     }
 
     /** Returns true for the bootstrap port, and for the port of each broker that the proxy has advertised. */
     public synchronized boolean listensOn(int number) {
         return number == port()
-                || listenersByBrokerAddress.values().stream().anyMatch(listener -> listener.getLocalPort() == number);
+                || listenersByBrokerAddress.values().stream()
+                        .anyMatch(listener -> listener.address.getPort() == number);
     }
 
     /** Explains why the proxy saw neither records nor commits. The text is meaningful only if the ledger is empty. */
     public String explainEmptyLedger() {
-        String address = bootstrapListener.getInetAddress().getHostName() + ":" + port();
+        String address = bootstrapListener.address.getAddress().getHostName() + ":" + port();
         return observer.explainInactivity(address);
     }
 
@@ -123,34 +184,35 @@ public final class WitnessProxy implements AutoCloseable {
         return faults.inject(fault);
     }
 
-    private ServerSocket listen(InetSocketAddress address, BrokerConnector connector) throws IOException {
+    /** @param broker is empty for the bootstrap port */
+    private ProxyPort listen(
+            InetSocketAddress address, BrokerConnector connector, Optional<AddressRewriter.Address> broker)
+            throws IOException {
         // The ports near a fixed one, such as 9092, are those that the user's own brokers are likely to have.
         if (hasFixedPort) {
             LocalPorts.requireUnanswered(address.getPort());
         }
 
-        ServerSocket listener = new ServerSocket();
-        listener.setReuseAddress(true);
-        try {
-            listener.bind(address);
-        } catch (IOException e) {
-            listener.close();
-            throw e;
-        }
+        return new ProxyPort(
+                address,
+                (port, client) -> startDaemon("witness-requests", () -> {
+                    if (!admits.test(client)) {
+                        client.close();
+                        return;
+                    }
 
-        startDaemon("witness-port-" + listener.getLocalPort(), () -> {
-            while (true) {
-                Socket client = listener.accept();
-                if (!admits.test(client)) {
-                    client.close();
-                    continue;
-                }
-
-                observer.onConnect();
-                startDaemon("witness-requests", () -> serve(client, connector));
-            }
-        });
-        return listener;
+                    observer.onConnect();
+                    serve(client, connector);
+                    if (imitation.isPresent() && broker.isPresent()) {
+                        imitation
+                                .get()
+                                .followDeath(
+                                        port,
+                                        new InetSocketAddress(
+                                                broker.get().host(),
+                                                broker.get().port()));
+                    }
+                }));
     }
 
     private static void startDaemon(String name, SocketTask task) {
@@ -182,7 +244,7 @@ public final class WitnessProxy implements AutoCloseable {
         ProxyConnection connection =
                 new ProxyConnection(client, broker, rewriter, observer.forConnection(client), faults);
         synchronized (connections) {
-            if (bootstrapListener.isClosed()) {
+            if (bootstrapListener.state() == ProxyPort.State.CLOSED || isHidden(broker.getPort())) {
                 connection.close();
             }
             connections.add(connection);
@@ -193,6 +255,9 @@ public final class WitnessProxy implements AutoCloseable {
         } finally {
             synchronized (connections) {
                 connections.remove(connection);
+                if (pastClients.size() < MAX_PAST_CLIENTS) {
+                    pastClients.add(connection.client());
+                }
                 connections.notifyAll();
             }
         }
@@ -200,15 +265,29 @@ public final class WitnessProxy implements AutoCloseable {
 
     private synchronized int proxyPortFor(String brokerHost, int brokerPort) {
         return listenersByBrokerAddress
-                .computeIfAbsent(brokerHost + ":" + brokerPort, address -> listenForBroker(brokerHost, brokerPort))
-                .getLocalPort();
+                .computeIfAbsent(new AddressRewriter.Address(brokerHost, brokerPort), this::listenForBroker)
+                .address
+                .getPort();
     }
 
-    private ServerSocket listenForBroker(String brokerHost, int brokerPort) {
-        InetAddress bindAddress = bootstrapListener.getInetAddress();
+    private Socket connect(AddressRewriter.Address broker) throws IOException {
+        if (isHidden(broker.port())) {
+            throw new ConnectException("the node is paused");
+        }
+        return upstream.connect(broker.host(), broker.port());
+    }
+
+    private ProxyPort listenForBroker(AddressRewriter.Address broker) {
+        InetAddress bindAddress = bootstrapListener.address.getAddress();
         for (int port = port() + 1; port <= MAX_PORT; port++) {
+            if (listensOn(port)) {
+                continue;
+            }
             try {
-                return listen(new InetSocketAddress(bindAddress, port), () -> upstream.connect(brokerHost, brokerPort));
+                ProxyPort own =
+                        listen(new InetSocketAddress(bindAddress, port), () -> connect(broker), Optional.of(broker));
+                imitation.ifPresent(nodes -> nodes.followPause(own, broker.port()));
+                return own;
             } catch (BindException inUse) {
                 // Try the next port.
             } catch (IOException e) {
@@ -242,7 +321,7 @@ public final class WitnessProxy implements AutoCloseable {
 
         bootstrapListener.close();
         synchronized (this) {
-            for (ServerSocket listener : listenersByBrokerAddress.values()) {
+            for (ProxyPort listener : listenersByBrokerAddress.values()) {
                 listener.close();
             }
         }
@@ -257,6 +336,16 @@ public final class WitnessProxy implements AutoCloseable {
         }
 
         faults.stopAll();
+    }
+
+    /** Returns the clients that have connected, and have named their library. */
+    public List<Client> namedClients() {
+        synchronized (connections) {
+            return Stream.concat(pastClients.stream(), connections.stream().map(ProxyConnection::client))
+                    .filter(client -> !client.software().isEmpty())
+                    .distinct()
+                    .toList();
+        }
     }
 
     /** Returns true if a client still has its end of a connection open. */

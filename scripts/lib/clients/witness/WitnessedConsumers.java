@@ -41,6 +41,8 @@ final class WitnessedConsumers {
         }
     }
 
+    final GroupProgress progress = new GroupProgress(this::isInGroup);
+
     private final String runId;
     private final LedgerLines lines;
     private final Topics topics;
@@ -76,6 +78,10 @@ final class WitnessedConsumers {
                     .with("ts", Instant.now().toString()));
             return new WitnessedConsumer(number, lines, topics);
         });
+    }
+
+    private synchronized boolean isInGroup(Client client, String group) {
+        return consumer(client).mayReadFor(group);
     }
 
     private WitnessedGroup group(String name) {
@@ -285,6 +291,7 @@ final class WitnessedConsumers {
         commit.offsets.forEach((partition, offset) -> {
             if (isConsumerCommit(client, commit, partition)) {
                 group.onCommitStored(partition, offset);
+                progress.onCommitStored(commit.group, partition, offset);
             } else {
                 group.onResetStored(partition, offset);
                 onUnchecked(client, "reset", commit.group);
@@ -346,6 +353,9 @@ final class WitnessedConsumers {
         for (Commit commit : commits) {
             WitnessedGroup group = group(commit.group);
             commit.offsets.forEach(isCommitted ? group::onCommitStored : group::onCommitRejected);
+            if (isCommitted) {
+                commit.offsets.forEach((partition, offset) -> progress.onCommitStored(commit.group, partition, offset));
+            }
         }
     }
 
@@ -377,6 +387,7 @@ final class WitnessedConsumers {
 
     /** Writes the remaining ranges and the end line. */
     synchronized void finish() {
+        progress.finish();
         flush();
         groups.values().forEach(WitnessedGroup::finish);
 

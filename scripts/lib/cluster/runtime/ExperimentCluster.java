@@ -17,6 +17,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.network.PausedPorts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ConnectionOptions;
 import scripts.lib.core.cli.Invocation;
@@ -54,6 +55,7 @@ public abstract class ExperimentCluster {
     /** Its listener gets all events of the experiment. */
     public final Session session;
 
+    public final PausedPorts pausedPorts = new PausedPorts();
     public final Settings settings;
     public final Messages words;
     /** It ran before (wholly or in part), and is left running. */

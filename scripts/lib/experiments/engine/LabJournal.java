@@ -30,6 +30,8 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.parsed.EventParser;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.faults.model.Fault;
 
 /** Records an experiment as it goes on: its steps for the notebook, its lines on stdout, its events. */
@@ -91,6 +93,16 @@ public class LabJournal implements Closeable {
 
     public ClientSettings clientSettings = ClientSettings.UNKNOWN;
 
+    /** How the libraries of the user's own programs name themselves. They are empty for the built-in clients. */
+    public Optional<String> producerSoftware = Optional.empty();
+
+    public Optional<String> consumerSoftware = Optional.empty();
+
+    /** The run's SLOs and its clients, whose results the events must contain. */
+    public List<String> objectives = List.of();
+
+    public List<String> clients = List.of();
+
     /** The replication factor of the run's topics, once they exist. */
     public OptionalInt topicReplicas = OptionalInt.empty();
 
@@ -108,6 +120,8 @@ public class LabJournal implements Closeable {
     private final Consumer<IOException> failed;
     private boolean isClosed, isIncomplete;
     private final List<Consumer<Map<String, Object>>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<RunEvent>> followers = new CopyOnWriteArrayList<>();
+
     /** What is kept back, in its order: lines for stdout, and events. */
     private final List<String> hiddenLines = new ArrayList<>();
 
@@ -124,8 +138,9 @@ public class LabJournal implements Closeable {
         this.words = words;
         this.events = events;
         this.failed = failed;
-        listen(event -> powerCuts.accept(new Event(event)));
-        listen(this::keepLatency);
+        listen(this::parse);
+        follow(powerCuts::accept);
+        follow(this::keepLatency);
     }
 
     /** Returns the min ISR of the lab's topics. --broker-property may have changed the usual one. */
@@ -145,6 +160,22 @@ public class LabJournal implements Closeable {
     /** Adds who gets every event from now on. */
     public void listen(Consumer<Map<String, Object>> listener) {
         listeners.add(listener);
+    }
+
+    /** Adds who gets every event from now on, in its typed form. */
+    public void follow(Consumer<RunEvent> follower) {
+        followers.add(follower);
+    }
+
+    private void parse(Map<String, Object> fields) {
+        RunEvent event;
+        try {
+            event = EventParser.parse(new Event(fields));
+        } catch (IllegalArgumentException e) {
+            // The event is still written, and the analysis of the run reports it as damaged.
+            return;
+        }
+        followers.forEach(follower -> follower.accept(event));
     }
 
     // ---- What is kept back ----
@@ -325,9 +356,9 @@ public class LabJournal implements Closeable {
         record(Cli.newEvent(source, type, EventFields.ofPairs(fields).asMap()));
     }
 
-    private void keepLatency(Map<String, Object> event) {
-        if ("ack".equals(event.get("type"))) {
-            latenciesMicros.add(((Number) event.get("latencyUs")).longValue());
+    private void keepLatency(RunEvent event) {
+        if (event instanceof RunEvent.Ack ack) {
+            latenciesMicros.add(ack.send().latencyMicros());
         }
     }
 

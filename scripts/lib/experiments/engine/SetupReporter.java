@@ -46,6 +46,9 @@ public final class SetupReporter {
                 .with("minInSync", isLabCluster ? journal.minInSync(roles) : null)
                 .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
+        if (!journal.clients.isEmpty()) {
+            setup.with("objectives", journal.objectives).with("clients", journal.clients);
+        }
         journal.controllerSettings.ifPresent(settings -> setup.with("controllerSettings", settings));
         journal.clientSettings.producer().ifPresent(settings -> setup.with("producerSettings", settings));
         journal.clientSettings.consumers().ifPresent(settings -> setup.with("consumerSettings", settings));

@@ -3,6 +3,8 @@ package scripts.lib.experiments.lab;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import scripts.lib.analysis.outage.SloTable;
+import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabJournal;
 
@@ -27,7 +29,13 @@ final class Evidence {
         journal.emit("evidence", fields(explanations));
     }
 
-    Object[] fields(List<String> explanations) {
+    static void emit(SloTable objectives, LabJournal journal) {
+        Evidence table = new Evidence(objectives.headings);
+        objectives.lines.forEach(line -> table.addRow(line.cells(), line.result() != Result.PASS));
+        journal.emit("slo-table", table.fields(List.of()));
+    }
+
+    private Object[] fields(List<String> explanations) {
         return new Object[] {"columns", columns, "rows", rows, "explanations", explanations};
     }
 }

@@ -10,6 +10,8 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.drill.GoverningSetting;
+import scripts.lib.experiments.drill.StallCause;
 import scripts.lib.experiments.engine.LabJournal;
 
 /**

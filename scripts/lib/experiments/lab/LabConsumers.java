@@ -2,6 +2,7 @@ package scripts.lib.experiments.lab;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +13,16 @@ import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.outage.SloTable;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupSettings;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.events.Event;
+import scripts.lib.experiments.drill.ShippedFile;
+import scripts.lib.experiments.drill.ShippedFileReader;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.OwnRoles;
 import scripts.lib.experiments.engine.Reading;
@@ -157,6 +162,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         group.start(background);
         if (settlesFirst) {
             group.settle();
+            group.history().measureFrom(Event.micros(Instant.now()));
             journal.emit("group-settled", "group", name);
         }
         journal.say(usesProcesses ? "consumers.assigned" : "consumers.assigned-threads", group.partitions());
@@ -173,7 +179,12 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
         sayOtherName();
         watched = new UserGroup(cluster, program, topic, name, ledger, ledger.resolveSibling("consumers.log"));
         watched.startAt(startOffsets);
-        watched.start(background);
+        watched.start();
+        if (settlesFirst) {
+            watched.awaitCaughtUp();
+            watched.measureFromNow();
+            journal.emit("group-settled", "group", name);
+        }
         journal.say("program-group.assigned", name, watched.members(), watched.partitions());
         journal.end(journal.text("program-group.means"));
     }
@@ -210,8 +221,7 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
                 .filter(time -> !time.isStartup())
                 .count();
         journal.say("consumers-stop.done", done.records(), done.distinct(), rebalances);
-        GroupHistory.Wait stall = history.longestWait();
-        if (stall != null) journal.say("consumers-stop.stall", stall.durationMicros() / 1e6);
+        history.stalls.longest().ifPresent(stall -> journal.say("consumers-stop.stall", stall.durationMicros() / 1e6));
         journal.end(journal.text("consumers-stop.means"));
     }
 
@@ -230,7 +240,9 @@ public final class LabConsumers implements Workload, Reading, OwnRoles {
             failure = journal.text("program-group.behind", cluster.patience().toSeconds());
         }
         journal.line(Objects.requireNonNullElseGet(failure, () -> journal.text("program-group.caught-up")));
-        journal.say("program-group.stall", LabJournal.seconds(watched.stop()));
+        journal.emit("group-stopping", "group", name);
+        journal.say("program-group.stall", SloTable.describe(watched.stop(isCaughtUp), journal.words));
+        journal.consumerSoftware = watched.software();
         journal.end(journal.text("program-group.stop-means"));
     }
 

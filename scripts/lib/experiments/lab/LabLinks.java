@@ -6,8 +6,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.events.Event;
-import scripts.lib.faults.timeline.LinkState;
+import scripts.lib.core.parsed.RunEvent;
 
 /** Tracks the partitioned and delayed links between nodes, and formats them as a line of the lab's status area. */
 final class LabLinks {
@@ -20,14 +19,12 @@ final class LabLinks {
         this.messages = messages;
     }
 
-    void onLinkEvent(Map<String, Object> fields) {
-        Event event = new Event(fields);
-        faultsByLink.compute(
-                new Link(event.id("from"), event.id("to")), (link, earlier) -> switch (LinkState.of(event)) {
-                    case CUT -> messages.text("screen.cut");
-                    case SLOW -> "+" + event.value("delayMs") + " ms";
-                    case UP -> null;
-                });
+    void onLinkEvent(RunEvent.Link event) {
+        faultsByLink.compute(new Link(event.from(), event.to()), (link, earlier) -> switch (event.state()) {
+            case CUT -> messages.text("screen.cut");
+            case SLOW -> "+" + event.delayMs() + " ms";
+            case UP -> null;
+        });
     }
 
     /** Returns the line if any link has a fault. A fault that affects both directions is listed once. */

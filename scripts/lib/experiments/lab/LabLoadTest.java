@@ -12,6 +12,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.ClientHints;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Clients;
+import scripts.lib.experiments.drill.ShippedFile;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.workload.ProducerFile;

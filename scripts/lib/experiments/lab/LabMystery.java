@@ -113,7 +113,7 @@ public final class LabMystery {
 
     private void runWhileShowingRates(ScenarioRun run, Supplier<Sender.Backlog> backlog) throws Exception {
         try (MysteryRates rates = new MysteryRates(out(), journal.words, backlog)) {
-            journal.listen(rates::accept);
+            journal.follow(rates::accept);
             rates.start();
             run.carryOut();
             rates.stopAndSummarize();

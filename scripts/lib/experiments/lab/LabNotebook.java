@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageTable;
+import scripts.lib.analysis.outage.SloTable;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Markdown;

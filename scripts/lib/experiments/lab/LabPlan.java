@@ -14,6 +14,7 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.drill.ShippedCluster;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.faults.model.Fault;

@@ -10,7 +10,10 @@ import java.util.concurrent.*;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.core.writes.Stall;
+import scripts.lib.experiments.drill.ShippedFile;
+import scripts.lib.experiments.drill.ShippedFileReader;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
@@ -61,12 +64,14 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         this.ledger = ledger;
         this.background = background;
         wireFaults = new ScenarioWireFaults(journal);
-        journal.listen(ackHistory::accept);
-        journal.listen(this::seen);
+        journal.follow(ackHistory::accept);
+        journal.follow(this::seen);
     }
 
-    private synchronized void seen(Map<String, Object> event) {
-        if ("send-error".equals(event.get("type"))) sendErrors++;
+    private synchronized void seen(RunEvent event) {
+        if (event instanceof RunEvent.SendError) {
+            sendErrors++;
+        }
     }
 
     @Override
@@ -144,6 +149,9 @@ public final class LabProducer implements Workload, Writing, RequestFault.Proxie
         wireFaults.stop();
         SendSummary sent = client.stop();
         wireFaults.evaluate();
+        if (client instanceof UserProducer own) {
+            journal.producerSoftware = own.software();
+        }
         if (config.program == null) {
             journal.say("stop.sent", sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate());
         } else {

@@ -23,6 +23,7 @@ import scripts.lib.checks.verdict.RunResult;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.drill.SloResult;
 import scripts.lib.experiments.engine.RunVerdict;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.steps.resilientproducer.SendSummary;

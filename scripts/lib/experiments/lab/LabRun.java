@@ -7,12 +7,14 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.cluster.logs.LogExplainer;
@@ -24,6 +26,11 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.experiments.drill.ReplicaShortage;
+import scripts.lib.experiments.drill.SettingsTrial;
+import scripts.lib.experiments.drill.ShippedCluster;
+import scripts.lib.experiments.drill.SloResult;
 import scripts.lib.experiments.engine.ClientSettings;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabIdentity;
@@ -89,7 +96,7 @@ public final class LabRun extends RecordedRun {
     private LabSurvivor survivor;
     private LabChecks checks;
     private ScenarioEvidence evidence;
-    private Optional<SettingsTrial> trial = Optional.empty();
+    private Optional<LabTrial> trial = Optional.empty();
 
     // These are null unless the run has a dashboard or is a mystery.
     private LabDashboard dashboard;
@@ -110,6 +117,7 @@ public final class LabRun extends RecordedRun {
         return LabJournal.messages(
                 language,
                 "lab-messages",
+                SettingsTrial.MESSAGES,
                 "mystery-messages",
                 LogExplainer.BUNDLE,
                 Diagnosis.MESSAGES,
@@ -185,7 +193,7 @@ public final class LabRun extends RecordedRun {
         prepareScreen();
         prepareWorkloads(userProducer, userGroup, file);
         if (choice.testsSettings()) {
-            trial = Optional.of(new SettingsTrial(rig, verdict));
+            trial = Optional.of(new LabTrial(rig, verdict));
         }
         if (choice.isDrill() && !common.verbose) {
             trial.orElseThrow().printOnlyFaults(scenario);
@@ -207,7 +215,7 @@ public final class LabRun extends RecordedRun {
 
     private void prepareScreen() {
         screen = LabScreen.below(common, journal.words, choice.records);
-        journal.listen(screen::seen);
+        journal.follow(screen::seen);
         if (screen.width() != TerminalWidth.NO_LIMIT) {
             journal.useTerminal();
         }
@@ -261,8 +269,11 @@ public final class LabRun extends RecordedRun {
         journal.clientSettings = new ClientSettings(producer.tuning(), consumers.tuning());
         journal.controllerSettings = SettingsTrial.controllerSettings(cluster);
         journal.chosenNodeSettings = shippedCluster.chosen();
+        journal.objectives =
+                choice.objectives.stream().map(OutageObjective::text).toList();
+        journal.clients = List.of(RunEvent.Experiment.PRODUCER, RunEvent.Experiment.CONSUMERS);
         SetupReporter.report(journal, scenario, cluster, choice.rate);
-        trial.ifPresent(each -> each.reportSetup(choice, shippedCluster));
+        trial.ifPresent(each -> each.reportSetup(choice.shipped, shippedCluster));
     }
 
     @Override
@@ -308,7 +319,11 @@ public final class LabRun extends RecordedRun {
 
     @Override
     public Optional<Duration> limitOfClientWaits() {
-        return trial.flatMap(each -> each.limitOfClientWaits(choice.objectives));
+        return choice.objectives.stream()
+                .filter(objective -> objective.figure() == OutageObjective.Figure.STALL)
+                .map(OutageObjective::limit)
+                .max(Comparator.naturalOrder())
+                .flatMap(limit -> trial.flatMap(each -> each.settings.limitOfClientWaits(limit)));
     }
 
     @Override
@@ -358,7 +373,7 @@ public final class LabRun extends RecordedRun {
             OutageFindings outages =
                     OutageAnalysis.of(folder.file("events.jsonl").toFile());
             verdict.slo = Optional.of(new SloResult(outages, choice.objectives, journal));
-            verdict.slo.get().table.emit();
+            Evidence.emit(verdict.slo.get().table, journal);
             if (verdict.isDecidedBySlo()) {
                 verdict.slo.get().emitObjectives();
             }

@@ -6,20 +6,18 @@ import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.*;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.OutageChart;
-import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.GroupEvent;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.steps.watchisr.Snapshot;
@@ -36,7 +34,6 @@ public final class LabScreen {
     private static final int[] BAR_COLOURS = {31, 33, 34, 90};
 
     private static final long SECOND = 1_000_000_000;
-    private static final Set<String> FAULTS = Set.of("fault", "link", "wire-fault", "power-cut");
     /** Writes are late after so long, and after so many times the longest interval before anything was broken. */
     private static final double LATE_SECONDS = 2;
 
@@ -254,24 +251,31 @@ public final class LabScreen {
     }
 
     /** Takes an event of the lab: the others are in the snapshots, or in the lab's lines. */
-    public synchronized void seen(Map<String, Object> event) {
-        switch (String.valueOf(event.get("type"))) {
-            case "ack" -> acks.add(((Number) event.getOrDefault("records", 1)).intValue());
-            case "processed" -> processed.add(((Number) event.get("records")).intValue());
-            case "assignment", "member" -> group(new Event(event));
-            case "perf-window" -> {
-                loaded += ((Number) event.get("records")).longValue();
-                loadRate = ((Number) event.get("recordsPerSec")).doubleValue();
+    public synchronized void seen(RunEvent event) {
+        switch (event) {
+            case RunEvent.Ack ack -> acks.add((int) ack.records());
+            case RunEvent.Group member -> member.change().ifPresent(this::group);
+            case RunEvent.LoadWindow window -> {
+                loaded += (long) window.records();
+                loadRate = window.records() * 1e6 / Math.max(1, window.to() - window.from());
             }
-            case "phase" -> phase(event);
-            case "link" -> links.onLinkEvent(event);
+            case RunEvent.Step started -> phase(started);
+            case RunEvent.Link link -> {
+                links.onLinkEvent(link);
+                isBroken = true;
+            }
+            case RunEvent.NodeChange _, RunEvent.WireFault _ -> isBroken = true;
             default -> {}
         }
-        isBroken |= FAULTS.contains(String.valueOf(event.get("type")));
     }
 
-    private void group(Event event) {
-        GroupEvent.of(event).ifPresent(group::accept);
+    private void group(GroupEvent event) {
+        if (event instanceof GroupEvent.Processed records) {
+            processed.add((int) (records.offsets().last() - records.offsets().first() + 1));
+            return;
+        }
+
+        group.accept(event);
         if (group.stopMicros() == null) processed.ended = 0;
         else if (processed.ended == 0) processed.end();
     }
@@ -281,14 +285,14 @@ public final class LabScreen {
         acks.end();
     }
 
-    private void phase(Map<String, Object> event) {
+    private void phase(RunEvent.Step event) {
         long now = System.nanoTime();
-        if (!event.get("state").equals("start")) {
+        if (!event.isStart()) {
             stepTook = now - stepBegan;
             return;
         }
         stepTook = -1;
-        step = plan.heading(words, ++steps, String.valueOf(event.get("phase")));
+        step = plan.heading(words, ++steps, event.name());
         stepBegan = now;
         loaded = 0;
     }

@@ -6,7 +6,9 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
-import scripts.lib.experiments.lab.ShippedFile.Kind;
+import scripts.lib.experiments.drill.ShippedFile;
+import scripts.lib.experiments.drill.ShippedFile.Kind;
+import scripts.lib.experiments.drill.ShippedFileReader;
 
 /** The options that name the files that the user ships with a service and with its brokers. */
 public final class ShippedOptions {
@@ -48,20 +50,11 @@ public final class ShippedOptions {
     /** Call this once, because a pipe can't be read again. It reports the problems of all files together. */
     void readFiles() {
         List<String> problems = new ArrayList<>();
-        producer = read(Kind.PRODUCER, producerPath, problems);
-        consumer = read(Kind.CONSUMER, consumerPath, problems);
-        broker = read(Kind.BROKER, brokerPath, problems);
-        controller = read(Kind.BROKER, controllerPath, problems);
+        producer = ShippedFileReader.readIfGiven(Kind.PRODUCER, producerPath, problems);
+        consumer = ShippedFileReader.readIfGiven(Kind.CONSUMER, consumerPath, problems);
+        broker = ShippedFileReader.readIfGiven(Kind.BROKER, brokerPath, problems);
+        controller = ShippedFileReader.readIfGiven(Kind.BROKER, controllerPath, problems);
         Cli.require(problems.isEmpty(), String.join(" ", problems));
-    }
-
-    private static ShippedFile read(Kind kind, Path path, List<String> problems) {
-        try {
-            return path == null ? ShippedFile.NONE : ShippedFileReader.read(kind, path);
-        } catch (Cli.Exit e) {
-            problems.add(e.getMessage());
-            return ShippedFile.NONE;
-        }
     }
 
     boolean hasAnyFile() {

@@ -183,7 +183,6 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
 
     /** Has the members leave. Returns what the fault cost. */
     Map<Measure, Long> leave() throws Exception {
-        GroupHistory.Wait stall = members.history().longestWait();
         long ownerlessMs = members.history().unassignedPeriods().stream()
                         .skip(rebalancesBefore)
                         .mapToLong(GroupHistory.UnassignedPeriod::durationMicros)
@@ -193,7 +192,10 @@ final class MatrixGroup implements Workload, Reading, AutoCloseable {
         Map<Measure, Long> measured = new EnumMap<>(Measure.class);
         measured.put(Measure.NOT_ALL_OWNED, ownerlessMs);
         measured.put(Measure.SESSION, sessionMs);
-        if (stall != null) measured.put(Measure.LONGEST_STALL, stall.durationMicros() / 1000);
+        members.history()
+                .stalls
+                .longest()
+                .ifPresent(stall -> measured.put(Measure.LONGEST_STALL, stall.durationMicros() / 1000));
         return measured;
     }
 

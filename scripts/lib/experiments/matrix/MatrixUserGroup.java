@@ -1,13 +1,13 @@
 package scripts.lib.experiments.matrix;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import scripts.lib.analysis.outage.Range;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
@@ -58,7 +58,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
 
     @Override
     public void start() throws Exception {
-        group.start(load.background);
+        group.start();
     }
 
     @Override
@@ -76,7 +76,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         ProgramReport report =
                 new ProgramReport(command.line(), List.of(), group.program().unexpectedExit());
         long lag = isCaughtUp ? 0 : group.lag();
-        Duration longestStall = group.stop();
+        Range longestStall = group.stop(isCaughtUp);
 
         List<Verdict<?>> verdicts = checkLedger();
         for (Verdict<?> verdict : verdicts) {
@@ -84,7 +84,7 @@ final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
         }
 
         Map<Measure, Long> measures = measures((ConsumerVerdict) verdicts.get(0));
-        measures.put(Measure.LONGEST_STALL, longestStall.toMillis());
+        measures.put(Measure.LONGEST_STALL, longestStall.least() / 1_000);
         measures.put(Measure.BEHIND, lag);
         return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp), report);
     }

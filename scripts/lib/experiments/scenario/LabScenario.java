@@ -6,6 +6,7 @@ import java.io.*;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.nio.file.NoSuchFileException;
@@ -210,6 +211,15 @@ public final class LabScenario {
                             + " of these scenarios: " + builtIn + ".");
         } catch (IOException e) {
             throw new Cli.Exit(2, "Cannot read the scenario " + nameOrFile + ": " + TextFile.describeError(e) + ".");
+        }
+    }
+
+    /** Returns the text of a built-in scenario, in which the messages aren't resolved. */
+    public static String builtInText(String name) {
+        try {
+            return builtIn(name);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

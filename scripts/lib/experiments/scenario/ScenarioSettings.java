@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.faults.model.ScenarioLine;
@@ -26,6 +27,21 @@ public final class ScenarioSettings {
             "acks", new Syntax("1|all", "1 or all")));
 
     private final Map<String, String> values = new HashMap<>();
+
+    /** Returns the settings of a scenario that a program writes. */
+    public static ScenarioSettings of(Map<String, String> values) {
+        ScenarioSettings settings = new ScenarioSettings();
+        settings.values.putAll(values);
+        return settings;
+    }
+
+    /** Returns the "set" lines that declare these settings. */
+    public String toText() {
+        return new TreeMap<>(values)
+                .entrySet().stream()
+                        .map(setting -> "set " + setting.getKey() + " " + setting.getValue() + "\n")
+                        .collect(Collectors.joining());
+    }
 
     void read(ScenarioLine line) {
         String names = String.join(", ", SYNTAX.keySet());

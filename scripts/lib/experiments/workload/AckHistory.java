@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
 
 /** Keeps the times of a topic's acknowledgements, because writes can resume before a scenario waits for them. */
 public final class AckHistory {
@@ -25,14 +26,15 @@ public final class AckHistory {
         this.topic = topic;
     }
 
-    public synchronized void accept(Map<String, Object> fields) {
-        if (!"ack".equals(fields.get("type")) || !topic.equals(fields.get("topic"))) {
+    public synchronized void accept(RunEvent event) {
+        if (!(event instanceof RunEvent.Ack ack)
+                || !topic.equals(ack.send().partition().topic())) {
             return;
         }
 
-        Event ack = new Event(fields);
-        var ticks = ticksByPartition.computeIfAbsent(ack.id("partition"), partition -> new TreeMap<>());
-        ticks.merge((ack.time() / TICK_MICROS + 1) * TICK_MICROS, ack.time() - ack.whole("latencyUs"), Math::max);
+        RunEvent.Send send = ack.send();
+        var ticks = ticksByPartition.computeIfAbsent(send.partition().partition(), partition -> new TreeMap<>());
+        ticks.merge((send.at() / TICK_MICROS + 1) * TICK_MICROS, send.sent(), Math::max);
         if (ticks.size() > MAX_TICKS) {
             ticks.pollFirstEntry();
         }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
@@ -12,6 +13,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.OutputQueue;
 import scripts.lib.core.cli.Session;
 import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.util.Reporter;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -23,6 +25,7 @@ public final class ClusterWitness {
     private static final int ANY_FREE_PORT = 0;
 
     final WitnessLedger ledger;
+    final Reporter reporter;
     private final WitnessProxy proxy;
     private final OutputQueue events;
     private boolean isClosed;
@@ -41,6 +44,11 @@ public final class ClusterWitness {
         Upstream upstream = new Upstream(Endpoint.parse(common.addresses()), common.client());
         ledger = new WitnessLedger(ledgerFile, common, common);
         proxy = new WitnessProxy(new InetSocketAddress("localhost", ANY_FREE_PORT), upstream, ledger);
+        // Only local nodes can be paused so that connections hang, and other clusters shouldn't be probed.
+        if (cluster.dataDir().isPresent()) {
+            proxy.imitateNodes(cluster.pausedPorts);
+        }
+        reporter = common;
     }
 
     /**
@@ -62,6 +70,11 @@ public final class ClusterWitness {
     /** Returns the address that clients must use as their bootstrap server. */
     public String bootstrap() {
         return "localhost:" + proxy.port();
+    }
+
+    /** Returns the name and the version of the clients' library, or an empty string. */
+    String software() {
+        return proxy.namedClients().stream().map(Client::software).findFirst().orElse("");
     }
 
     public ActiveWireFault apply(WireFault fault) {

@@ -3,18 +3,19 @@ package scripts.lib.experiments.workload;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.analysis.outage.Range;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
@@ -26,9 +27,11 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.CatchUpWatch;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.OffsetReset;
+import scripts.lib.clients.witness.GroupProgress;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Session;
+import scripts.lib.core.events.Event;
 
 /**
  * Runs the user's consumer group behind a witness proxy. The program may use any language and any number of members.
@@ -44,8 +47,6 @@ public final class UserGroup {
     private final WitnessedProgram program;
     private Admin admin;
     private GroupOffsets groupOffsets;
-    private CommitWatch commitWatch;
-    private Future<?> commitWatchTask;
     private int partitionCount;
     private int memberCount;
     private volatile Map<TopicPartition, Long> startOffsets = Map.of();
@@ -64,7 +65,7 @@ public final class UserGroup {
     }
 
     /** Starts the members, and waits until every partition is assigned. */
-    public void start(ExecutorService background) throws Exception {
+    public void start() throws Exception {
         admin = cluster.session.lastingAdmin();
         groupOffsets = new GroupOffsets(admin, groupId, topic, false);
         partitionCount = groupOffsets.ends(OffsetSpec.latest()).size();
@@ -77,9 +78,17 @@ public final class UserGroup {
             throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
         }
         memberCount = assignment.members();
+    }
 
-        commitWatch = new CommitWatch(groupOffsets);
-        commitWatchTask = background.submit(commitWatch::run);
+    /** Makes no record count as waiting before now. */
+    public void measureFromNow() {
+        long nowMicros = Event.micros(Instant.now());
+        program.progress().deliveries.measureFrom(nowMicros);
+        program.progress().commits.measureFrom(nowMicros);
+    }
+
+    public Optional<String> software() {
+        return program.software();
     }
 
     /**
@@ -145,11 +154,14 @@ public final class UserGroup {
         return program.running();
     }
 
-    /** Stops the program. Returns the longest time during which a partition had lag but received no commit. */
-    public Duration stop() throws Exception {
-        commitWatchTask.cancel(true);
+    /** Stops the program, and returns its longest stall. That has no upper limit unless the group has caught up. */
+    public Range stop(boolean isCaughtUp) throws Exception {
         program.stop();
-        return commitWatch.longestStall();
+
+        GroupProgress progress = program.progress();
+        long mostMicros = isCaughtUp ? progress.commits.stalls.longestMicros() : Long.MAX_VALUE;
+        return new Range(
+                Math.min(progress.deliveries.stalls.longestMicros(), mostMicros), mostMicros, Range.Lack.PROCESSING);
     }
 
     /**
@@ -182,9 +194,6 @@ public final class UserGroup {
 
     /** Stops the members if they are still running. */
     public void abort() throws Exception {
-        if (commitWatchTask != null) {
-            commitWatchTask.cancel(true);
-        }
         program.stop();
         if (admin != null) {
             admin.close(Duration.ZERO);

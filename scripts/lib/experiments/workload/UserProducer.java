@@ -73,6 +73,10 @@ public final class UserProducer implements ProducingClient {
         program.awaitWhileRunning(PARTITION_DISCOVERY_TIMEOUT, () -> partitions() == partitionCount);
     }
 
+    public Optional<String> software() {
+        return program.software();
+    }
+
     private void onWitnessEvent(Map<String, Object> event) {
         cluster.session.listener().accept(event);
         writes.accept(event);

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import scripts.lib.clients.witness.GroupProgress;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.writes.Stall;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -43,6 +44,9 @@ final class WitnessedProgram {
         witness = new ClusterWitness(cluster, ledger, listener);
         witness.ledger.guarantee = command.guarantee();
         witness.ledger.beforeGroupRequest = beforeGroupRequest;
+        if (values.containsKey("group")) {
+            progress().follow(values.get("group"), values.get("topic"), witness.reporter);
+        }
 
         Map<String, String> placeholders = new HashMap<>(values);
         placeholders.put("bootstrap", witness.bootstrap());
@@ -56,6 +60,14 @@ final class WitnessedProgram {
             String key = lastLine.isEmpty() ? "program.ended-silent" : "program.ended-first";
             return cluster.words.text(key, command.line(), exit.code(), output, lastLine);
         });
+    }
+
+    GroupProgress progress() {
+        return witness.ledger.groupProgress();
+    }
+
+    Optional<String> software() {
+        return Optional.ofNullable(witness).map(ClusterWitness::software);
     }
 
     Set<String> shareGroups() {

@@ -62,6 +62,9 @@ public class Faults {
     /** Gets the ID of a node as soon as a scenario's "pause" has taken effect. */
     public IntConsumer onPause = _ -> {};
 
+    /** Gets the ID of a node just before its fault is reverted. */
+    public IntConsumer onRestore = _ -> {};
+
     private final ExperimentCluster cluster;
     private final List<String> topics;
     private final Set<Integer> broken = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -277,6 +280,7 @@ public class Faults {
         List<Integer> signalled =
                 ids.stream().filter(id -> !revertsByNode.containsKey(id)).toList();
         Set<Integer> restored = ConcurrentHashMap.newKeySet();
+        ids.forEach(onRestore::accept);
         try {
             for (int id : ids) {
                 if (revertsByNode.containsKey(id)) {

@@ -23,11 +23,12 @@ public final class SilentHost {
 
     /** Returns true if a further attempt to connect hangs on each of these ports of the loopback address. */
     public static boolean fillListenQueues(List<Integer> ports) {
-        return ports.stream().allMatch(SilentHost::fillListenQueue);
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        return ports.stream().allMatch(port -> fillListenQueue(new InetSocketAddress(loopback, port)));
     }
 
-    private static boolean fillListenQueue(int port) {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+    /** Returns true if a further attempt to connect hangs. The port's owner must not be accepting connections. */
+    public static boolean fillListenQueue(InetSocketAddress address) {
         for (int count = 0; count < MAX_CONNECTIONS; count++) {
             try (Socket socket = new Socket()) {
                 socket.connect(address, HANG_MS);

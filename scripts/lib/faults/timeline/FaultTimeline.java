@@ -16,7 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.RunEvent;
+import scripts.lib.core.parsed.RunEvent.NodeChange;
 import scripts.lib.faults.model.PowerFault;
 import scripts.lib.faults.model.ProcessFault;
 
@@ -50,7 +51,7 @@ public final class FaultTimeline {
     private final Set<NodeTime> unconfirmed = new HashSet<>();
 
     private final Map<NodeTime, Boolean> wasController = new LinkedHashMap<>();
-    public final SignsOfLife signsOfLife = new SignsOfLife();
+    private final SignsOfLife signsOfLife = new SignsOfLife();
 
     /** The faults that count, by node and time. They are derived on demand, and are null after a new event. */
     private Map<Integer, NavigableMap<Long, InjectedFault>> counted;
@@ -58,54 +59,48 @@ public final class FaultTimeline {
     /** Maps each node to its state changes by time. An empty value means that the node was restored. */
     private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
 
-    /**
-     * Adds an event. Events of unrelated types are ignored.
-     *
-     * @throws IllegalArgumentException if the event lacks a field that its type requires
-     */
-    public void accept(Event event) {
+    /** Events of unrelated types are ignored. */
+    public void accept(RunEvent event) {
         counted = null;
-        switch (event.type()) {
-            case "fault" -> {
-                InjectedFault fault = onNode(event, event.text("mode", ""));
-                nodeFaults.add(fault);
-                changeState(fault);
-                addEvidence(fault, event);
-            }
-            case "power-cut" -> {
-                powerCuts.add(new NodeTime(event.id("node"), event.at()));
-                changeState(onNode(event, PowerFault.POWER_OFF.name));
-            }
-            // The node has its data back, but it is still down.
-            case "power-cut-undone" -> changeState(onNode(event, ProcessFault.KILL.name));
-            case "restored" -> {
-                restorationsByNode
-                        .computeIfAbsent(event.id("node"), _ -> new TreeSet<>())
-                        .add(event.at());
-                statesOf(event.id("node")).put(event.at(), Optional.empty());
-            }
-            case "link" -> links.add(event);
-            case "phase" -> {
-                if (event.text("state").equals("start")) {
-                    stepStarts.add(event.time());
-                }
-            }
+        switch (event) {
+            case NodeChange change -> add(change);
+            case RunEvent.Link link -> links.add(link);
+            case RunEvent.Step step when step.isStart() -> stepStarts.add(step.at());
             default -> signsOfLife.accept(event);
         }
     }
 
-    private void addEvidence(InjectedFault fault, Event event) {
+    private void add(NodeChange change) {
+        switch (change.kind()) {
+            case FAULT -> {
+                InjectedFault fault = onNode(change, change.mode());
+                nodeFaults.add(fault);
+                changeState(fault);
+                addEvidence(fault, change);
+            }
+            case POWER_CUT -> {
+                powerCuts.add(new NodeTime(change.node(), change.at()));
+                changeState(onNode(change, PowerFault.POWER_OFF.name));
+            }
+            // The node has its data back, but it is still down.
+            case POWER_CUT_UNDONE -> changeState(onNode(change, ProcessFault.KILL.name));
+            case RESTORED -> {
+                restorationsByNode
+                        .computeIfAbsent(change.node(), _ -> new TreeSet<>())
+                        .add(change.at());
+                statesOf(change.node()).put(change.at(), Optional.empty());
+            }
+        }
+    }
+
+    private void addEvidence(InjectedFault fault, NodeChange change) {
         NodeTime time = new NodeTime(fault.node(), fault.at());
-        String runtime = event.text("runtime", "");
-        if (event.value("confirmed") instanceof Boolean flag ? flag : LOCAL_RUNTIMES.contains(runtime)) {
+        if (change.isConfirmed().orElse(LOCAL_RUNTIMES.contains(change.runtime()))) {
             confirmed.add(fault);
-        } else if (event.denies("confirmed") || !runtime.isEmpty()) {
+        } else if (change.isConfirmed().isPresent() || !change.runtime().isEmpty()) {
             unconfirmed.add(time);
         }
-
-        if (event.value("wasController") instanceof Boolean flag) {
-            wasController.put(time, flag);
-        }
+        change.wasController().ifPresent(flag -> wasController.put(time, flag));
     }
 
     /** Returns true if the fault is known to have hit a running node. */
@@ -123,8 +118,8 @@ public final class FaultTimeline {
         return Optional.ofNullable(wasController.get(new NodeTime(fault.node(), fault.at())));
     }
 
-    private static InjectedFault onNode(Event event, String mode) {
-        return new InjectedFault(event.id("node"), mode, event.at(), null);
+    private static InjectedFault onNode(NodeChange change, String mode) {
+        return new InjectedFault(change.node(), mode, change.at(), null);
     }
 
     private void changeState(InjectedFault fault) {

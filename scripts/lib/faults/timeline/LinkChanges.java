@@ -13,7 +13,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.network.Link;
-import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.LinkState;
+import scripts.lib.core.parsed.RunEvent;
 
 /**
  * Derives link faults from the {@code link} events of a run. The events may arrive in any order and may contain
@@ -35,10 +36,9 @@ final class LinkChanges {
     /** Includes events that only repeat the current state of a link. */
     private final Set<Change> reported = new HashSet<>();
 
-    void add(Event event) {
-        State state = new State(LinkState.of(event), event.whole("delayMs", 0));
-        Link link = new Link(event.id("from"), event.id("to"));
-        reported.add(new Change(event.at(), link, state));
+    void add(RunEvent.Link event) {
+        reported.add(
+                new Change(event.at(), new Link(event.from(), event.to()), new State(event.state(), event.delayMs())));
     }
 
     /**

@@ -4,7 +4,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import scripts.lib.core.events.Event;
 
 /**
  * A producer's acknowledgements, keyed by sequence number. The event stream and the ledger both record every
@@ -16,27 +15,21 @@ final class Acks {
     private final Map<Long, Integer> positionHashBySequence = new HashMap<>();
     private boolean isComplete = true;
 
-    /** Adds an acknowledgement from the event stream or from the ledger. */
-    void add(long sequence, Event ack) {
+    /** The latency is left out, because earlier releases measured it separately for the stream and the ledger. */
+    void add(long sequence, long partition, long offset) {
         if (positionHashBySequence.size() < MAX_ACKS) {
-            positionHashBySequence.put(sequence, positionHash(ack));
+            positionHashBySequence.put(sequence, Objects.hash(partition, offset));
         } else {
             isComplete = false;
         }
-    }
-
-    /** The hash omits the latency, because earlier releases measured it separately for the stream and the ledger. */
-    private static int positionHash(Event ack) {
-        return Objects.hash(ack.whole("partition"), ack.whole("offset"));
     }
 
     /**
      * Packs the sequence number and the latency into a value that is unlikely to occur in another run. The value is
      * negative, so it can't collide with a fingerprint that is a timestamp.
      */
-    static long fingerprint(long sequence, Event ack) {
-        long latencyUs = ack.whole("latencyUs") & 0xffffffffL;
-        return Long.MIN_VALUE | (sequence << Integer.SIZE) | latencyUs;
+    static long fingerprint(long sequence, long latencyUs) {
+        return Long.MIN_VALUE | (sequence << Integer.SIZE) | (latencyUs & 0xffffffffL);
     }
 
     int size() {

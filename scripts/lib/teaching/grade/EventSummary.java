@@ -19,6 +19,8 @@ import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.parsed.EventParser;
+import scripts.lib.core.parsed.RunEvent;
 
 /** Collects the facts from a run's event stream that can be compared with its other files and with other runs. */
 final class EventSummary {
@@ -131,33 +133,32 @@ final class EventSummary {
             fingerprints.add(event.time());
         }
 
-        switch (event.type()) {
-            case "experiment" -> setup = new Event(event.scalars());
-            case "mystery" -> mystery = new Event(event.scalars());
-            case "phase" -> addStep(event);
-            case "busy" -> busyMs += event.whole("ms");
-            case "fault", "link" -> faults.add(event);
-            case "outage" -> outageTimesMicros.add(event.time("at"));
-            case "ack" -> addAck(event);
-            case "producer" -> producerOf(event).acknowledged = event.whole("acknowledged", Producer.UNKNOWN);
-            default -> {
-                if (event.type().endsWith("verdict")) {
-                    addCheck(event);
-                }
-            }
+        switch (EventParser.parse(event)) {
+            case RunEvent.Experiment experiment -> setup = new Event(experiment.setup());
+            case RunEvent.Mystery(var drawn) -> mystery = new Event(drawn);
+            case RunEvent.Step step -> addStep(step);
+            case RunEvent.Busy(double ms) -> busyMs += Math.round(ms);
+            case RunEvent.NodeChange change when change.kind() == RunEvent.NodeChange.Kind.FAULT -> faults.add(event);
+            case RunEvent.Link _ -> faults.add(event);
+            case RunEvent.Analyzed(var faultAt) -> faultAt.ifPresent(outageTimesMicros::add);
+            case RunEvent.Ack ack -> addAck(ack);
+            case RunEvent.Producer producer -> producerOf(producer.name()).acknowledged = producer.acknowledged();
+            case RunEvent.Other(Event other) when other.type().endsWith("verdict") -> addCheck(other);
+            default -> {}
         }
     }
 
-    private void addAck(Event ack) {
-        long sequence = ack.whole("seq");
-        producerOf(ack).acks.add(sequence, ack);
+    private void addAck(RunEvent.Ack ack) {
+        producerOf(ack.send().producer())
+                .acks
+                .add(ack.seq(), ack.send().partition().partition(), ack.offset());
         if (fingerprints.size() < MAX_FINGERPRINTS) {
-            fingerprints.add(Acks.fingerprint(sequence, ack));
+            fingerprints.add(Acks.fingerprint(ack.seq(), ack.send().latencyMicros()));
         }
     }
 
-    private Producer producerOf(Event event) {
-        return producers.computeIfAbsent(event.text("producer", ""), name -> new Producer());
+    private Producer producerOf(String name) {
+        return producers.computeIfAbsent(name, _ -> new Producer());
     }
 
     private void addCheck(Event check) {
@@ -173,13 +174,9 @@ final class EventSummary {
     }
 
     /** A start event adds an unfinished step, and the end event replaces it with the finished step. */
-    private void addStep(Event event) {
-        language = event.text("language", language);
-
-        boolean isStart = event.text("state").equals("start");
-        long startMicros = isStart || steps.isEmpty() ? event.time() : steps.removeLast().startMicros;
-        String title = event.text("phase");
-        long durationMs = isStart ? Step.UNFINISHED : Math.round(event.number("ms"));
-        steps.add(new Step(title, startMicros, durationMs));
+    private void addStep(RunEvent.Step event) {
+        language = event.language().orElse(language);
+        long startMicros = event.isStart() || steps.isEmpty() ? event.at() : steps.removeLast().startMicros;
+        steps.add(new Step(event.name(), startMicros, event.isStart() ? Step.UNFINISHED : Math.round(event.ms())));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import picocli.CommandLine.TypeConversionException;
+import scripts.lib.analysis.events.GroupEvents;
 import scripts.lib.analysis.events.RunEvidence;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
@@ -76,7 +77,7 @@ public final class Guesses {
     private final Map<Question, List<Guess>> guesses = new EnumMap<>(Question.class);
     private final Map<Question, Solution> solutions = new EnumMap<>(Question.class);
     private final NavigableMap<Long, Integer> controllerByTimeMicros = new TreeMap<>();
-    private final RunEvidence evidence = new RunEvidence(false);
+    private final RunEvidence evidence = new RunEvidence(GroupEvents.Detail.NONE);
 
     private Guesses() {}
 

@@ -60,7 +60,7 @@ final class LedgerSummary {
             acknowledged = line.whole("acknowledged", UNKNOWN);
             hasRepeatedAcks = line.whole("twice", 0) > 0;
         } else if (hasBuiltInFormat && line.has("offset")) {
-            acks.add(line.whole("seq"), line);
+            acks.add(line.whole("seq"), line.whole("partition"), line.whole("offset"));
         }
     }
 }

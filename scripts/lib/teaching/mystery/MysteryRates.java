@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.parsed.RunEvent;
 import scripts.lib.core.util.Daemons;
 import scripts.lib.steps.resilientproducer.Sender;
 
@@ -63,17 +63,17 @@ public final class MysteryRates implements AutoCloseable {
     }
 
     /** Records an acknowledgement, and ignores all other events. */
-    public synchronized void accept(Map<String, Object> event) {
-        if (!"ack".equals(event.get("type"))) {
+    public synchronized void accept(RunEvent event) {
+        if (!(event instanceof RunEvent.Ack ack)) {
             return;
         }
 
-        acksThisSecond += ((Number) event.getOrDefault("records", 1)).intValue();
-        long latencyUs = ((Number) event.get("latencyUs")).longValue();
+        acksThisSecond += (int) ack.records();
+        long latencyUs = ack.send().latencyMicros();
         maxLatencyUsThisSecond = Math.max(maxLatencyUsThisSecond, latencyUs);
 
         Deque<Long> maxLatenciesMs = maxLatenciesMsByPartition.computeIfAbsent(
-                (Integer) event.get("partition"), partition -> new ArrayDeque<>(List.of(NO_WRITES)));
+                ack.send().partition().partition(), partition -> new ArrayDeque<>(List.of(NO_WRITES)));
         long latencyMs = 1 + latencyUs / 1000;
         maxLatenciesMs.add(Math.max(maxLatenciesMs.removeLast(), latencyMs));
     }

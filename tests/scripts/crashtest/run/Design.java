@@ -135,6 +135,10 @@ final class Design {
     long backoffMs;
     long outputDelayMs;
     long startupMs = 500;
+
+    /** After the kill of a node, it handles no record for this long. */
+    Duration failoverStall = Duration.ZERO;
+
     Duration timeToFindNode = Duration.ZERO;
 
     /** Kafka has lost this many output records at the end. */

@@ -23,6 +23,7 @@ final class SimulatedApp implements RunningApp {
     final List<Entry> entries = new ArrayList<>();
     final List<History> references = new ArrayList<>();
     final SimulatedOutput output;
+    final SimulatedKafka kafka;
 
     private final Design design;
     private final SimulatedClock clock = new SimulatedClock();
@@ -36,7 +37,7 @@ final class SimulatedApp implements RunningApp {
         entries.add(plan.header());
         output = new SimulatedOutput(design, plan, entries::add);
 
-        SimulatedKafka kafka = new SimulatedKafka(plan.records(), entries::add);
+        kafka = new SimulatedKafka(plan.records(), entries::add);
         var input = new RunState.InputSide(
                 new InputFeeder(plan.records(), kafka.inputs, kafka, clock),
                 kafka,
@@ -49,6 +50,9 @@ final class SimulatedApp implements RunningApp {
                                 kafka.inputs, kafka::committedOffset, kafka::hasCommit, output.recorder));
         Calls calls = new Calls(new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {})));
         state = new RunState(plan, clock, group, kafka, calls, input);
+        if (!design.failoverStall.isZero()) {
+            state.stalls.useDeliveries(kafka.deliveredInputs::get);
+        }
         kafka.hasGroup = design.storesInDatabase || design.instances > 1;
         kafka.fetchesOffsets = kafka.hasGroup && design.commitIntervalMs >= 0;
         SimulatedDatabase database = new SimulatedDatabase(calls);
@@ -68,11 +72,12 @@ final class SimulatedApp implements RunningApp {
         clock.onEachTick(input.feeder()::tick);
         clock.onEachTick(group::tick);
         clock.onEachTick(() -> {
-            if (input.feeder().isAtGate()) {
+            if (input.feeder().isAtGate() || state.stalls.isFollowedClosely()) {
                 pollOutput();
             }
         });
         clock.onEachTick(() -> input.progress().update(clock.nowMs()));
+        clock.onEachTick(() -> state.stalls.update(clock.nowMs()));
     }
 
     @Override
@@ -117,6 +122,7 @@ final class SimulatedApp implements RunningApp {
     public void readOutput() {
         sinkReadAtMs = clock.nowMs();
         output.readSink(false);
+        state.stalls.onSinkRead(clock.nowMs(), clock.nowMs());
     }
 
     @Override

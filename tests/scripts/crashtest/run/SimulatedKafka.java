@@ -2,6 +2,7 @@ package scripts.crashtest.run;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     boolean hasGaps;
     boolean fetchesOffsets;
     long deliveredRecords;
+    final BitSet deliveredInputs = new BitSet();
     long fedAtMs;
+    long unavailableUntilMs;
     long writtenAtNanos = -1;
     long firstCommitMs = -1;
     long lastCommitMs = -1;

@@ -156,7 +156,10 @@ final class SimulatedService implements ServiceLogic {
         waitingCalls.removeIf(CompletableFuture::isDone);
 
         boolean isWaiting = design.flushesOnlyWhenIdle && nowMs - kafka.fedAtMs < IDLE_MS;
-        if (work.isEmpty() && !isWaiting && !(design.bug == Bug.STALLS_AFTER_RESTART && starts > 1)) {
+        if (work.isEmpty()
+                && !isWaiting
+                && nowMs >= kafka.unavailableUntilMs
+                && !(design.bug == Bug.STALLS_AFTER_RESTART && starts > 1)) {
             poll();
         }
         if (work.isEmpty() && design.commitIntervalMs > 0 && nowMs - committedAtMs >= design.commitIntervalMs) {
@@ -185,7 +188,7 @@ final class SimulatedService implements ServiceLogic {
                 } else if (positions[partition] > startPositions[partition]) {
                     batch.add(kafka.indexAt(partition, positions[partition] - 1));
                 }
-                positions[partition]++;
+                kafka.deliveredInputs.set(kafka.indexAt(partition, positions[partition]++));
                 kafka.deliveredRecords++;
             }
             if (positions[partition] > first) {

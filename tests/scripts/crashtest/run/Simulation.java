@@ -74,6 +74,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
         } catch (Cli.Exit e) {
             hasStalled = e instanceof Stalled;
             problem = Optional.of(e.getMessage());
+            loop.recordUnfinishedFailure();
         }
 
         app.record(new Entry.End(
@@ -117,7 +118,10 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
         if (action.keyword().equals("kill")) {
             watchFor(design.timeToFindNode);
             isNodeKilled = true;
-            record(Injection.onClient().lastingAs(ActiveFault.of(() -> isNodeKilled, () -> {})));
+            app.kafka.unavailableUntilMs =
+                    app.state().clock.now().plus(design.failoverStall).toEpochMilli();
+            record(new Injection(List.of(1), System.nanoTime(), List.of())
+                    .lastingAs(ActiveFault.of(() -> isNodeKilled, () -> {})));
         } else {
             action.fault().orElseThrow().perform(this, action.request());
         }
@@ -233,6 +237,16 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     public boolean isNodeDown() {
         return restartedAtNanos.stream()
                 .anyMatch(start -> app.state().clock.since(start).compareTo(FAILOVER_TIME) < 0);
+    }
+
+    @Override
+    public boolean hasSpareNode() {
+        return true;
+    }
+
+    @Override
+    public Optional<Duration> limitOfClientWaits() {
+        return Optional.empty();
     }
 
     @Override

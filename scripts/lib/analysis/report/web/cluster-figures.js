@@ -10,7 +10,7 @@ function showClusterFigures() {
 
   const { brokersOnline, brokers, controller, leaderless, outdated, total } = run.cluster.overview;
   const isDisconnected = hasLostContact(run);
-  const isControllerDown = controller >= 0 && !isResponsive(run, controller);
+  const isControllerDown = controller >= 0 && !isControllerUp(run, controller);
   const isMetadataOld = isDisconnected || outdated;
 
   fill('cluster', [

@@ -257,6 +257,21 @@ function isResponsive(run, nodeId) {
 }
 
 /**
+ * A restarted node can be elected several seconds before it opens its port for clients.
+ * @param {Run} run
+ * @param {number} controllerId
+ * @returns {boolean}
+ */
+function isControllerUp(run, controllerId) {
+  const brokenSince = last(joinedSpans(brokenTimes(run, controllerId)))?.[0] ?? Infinity;
+  const isElectedSince = last(run.controller.node) === controllerId && last(run.controller.x) > brokenSince;
+  return isResponsive(run, controllerId) || (isElectedSince && isNewTerm(run));
+}
+
+/** A watcher can report the old term again, which doesn't show that its node is back. @type {(run: Run) => boolean} */
+const isNewTerm = ({ controller: { epoch } }) => epoch.length > 1 && last(epoch) > max(epoch.slice(0, -1), -1);
+
+/**
  * @param {Run} run
  * @returns {string}
  */
@@ -268,7 +283,7 @@ function describeController(run) {
   if (controllerId < 0) {
     return translate('web.live.no-controller');
   }
-  if (!isResponsive(run, controllerId)) {
+  if (!isControllerUp(run, controllerId)) {
     return translate('web.now.controller-silent', controllerId);
   }
 

@@ -178,16 +178,17 @@ function showIncident(event) {
 
   // The section starts above the pinned ruler, which would cover the first lanes if they were scrolled to the top.
   byId('times').scrollIntoView();
+  byId('timeline').focus({ preventScroll: true });
 }
 
 /** What is folded is printed as well, and folded again. @param {boolean} isPrinted */
 function layOutForPrint(isPrinted) {
-  const more = /** @type {HTMLDetailsElement} */ (byId('more'));
-  if (isPrinted) {
-    more.dataset.was = String(more.open);
+  for (const details of document.querySelectorAll('details')) {
+    if (isPrinted) {
+      details.dataset.was = String(details.open);
+    }
+    details.open = isPrinted || details.dataset.was === 'true';
   }
-  more.open = isPrinted || more.dataset.was === 'true';
-
   isPrinting = isPrinted;
   resize();
 }

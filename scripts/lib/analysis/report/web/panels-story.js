@@ -18,7 +18,7 @@ const FULL_STALL_SHARE = .8;
  * Maps kinds of phases to colour names. All other kinds share one colour.
  * @type {Record<string, string>}
  */
-const PHASE_COLOURS = { quorum: 'quorum', elect: 'elect', lead: 'lead', owner: 'lead' };
+const PHASE_COLOURS = { quorum: 'quorum', elect: 'elect', lead: 'lead', owner: 'lead', commit: 'elect' };
 
 /**
  * Returns true if the overview chart shows processed records rather than acknowledged writes.
@@ -103,8 +103,8 @@ const storyPanel = {
 };
 
 /**
- * A long run has wide bins, which would average a stall away. The rate is therefore zero during each stall. At other
- * times, only the bin's mean rate is known.
+ * A long run has wide bins, which would average a stall away. The rate is therefore zero during each stall, and the
+ * bin's records belong to the rest of its time.
  * @param {Run} run
  * @returns {uPlot.AlignedData}
  */
@@ -115,15 +115,18 @@ function ratesAroundStalls({ rate: bins, gaps }) {
   }
 
   const stalls = joinedSpans(gaps);
+  const highestRate = max(rates.map(rate => rate ?? 0), 0);
 
   /** @type {[t: number, rate: number][]} */
   const steps = [];
   for (let i = 0; i + 1 < times.length; i++) {
-    for (const [from, to] of without(stalls, times[i], times[i + 1])) {
+    const flowing = without(stalls, times[i], times[i + 1]);
+    const flowingSeconds = Math.max(1, flowing.reduce((sum, [from, to]) => sum + to - from, 0));
+    for (const [from, to] of flowing) {
       if (steps.length && last(steps)[0] === from) {
         steps.pop();
       }
-      steps.push([from, rates[i] ?? 0], [to, 0]);
+      steps.push([from, Math.min(highestRate, (rates[i] ?? 0) * bins.width / flowingSeconds)], [to, 0]);
     }
   }
 

@@ -389,7 +389,9 @@ function differences(runs) {
 
 /** @param {Run} run */
 function faultFigures(run) {
-  const costs = run.outages.slice(0, 6).flatMap((outage, i) => [
+  const costs = run.outages.slice(0, MOST_ROWS).flatMap((outage, i) => [
+    costFigure(translate('web.metric.fault-write-stall', i + 1), outage.gap && outage.gap.ms / 1000, dur),
+    costFigure(translate('web.metric.fault-consumer-stall', i + 1), outage.consumerStall, dur),
     costFigure(translate('web.metric.time-to-controller', i + 1), since(outage, 'elected'), dur),
     costFigure(translate('web.metric.time-to-writable', i + 1), since(outage, 'firstAck'), dur),
     costFigure(translate('web.metric.time-to-resync', i + 1),

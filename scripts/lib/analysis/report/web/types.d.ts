@@ -183,6 +183,8 @@ interface FaultCost extends Partial<Record<Moment, number>> {
   notes: string[];
   /** The longest gap of a partition, and its phases in milliseconds. */
   gap: { topic: string, partition: number, ms: number, ended: boolean, [phase: string]: any } | null;
+  /** The longest stall of a consumer group in seconds, if one was running. */
+  consumerStall?: number;
   /** The moments that the evidence doesn't fix, in milliseconds after the fault. */
   ranges: Partial<Record<Moment, { leastMs: number, mostMs: number | null }>>;
 }

@@ -111,7 +111,9 @@ class AppDiagnosisTest {
                 calls.add(new Dependency(
                         name, ProxyAccess.LOOPBACK, new InetSocketAddress(loopback, server.getLocalPort()), calls));
             }
-            var state = new RunState(session.setup.run(), new LateClock(), null, session.traffic, calls, null);
+            var progress = InputProgress.ofTopics(new InputTable(), _ -> Optional.empty(), _ -> false, session.output);
+            var input = new RunState.InputSide(null, null, progress);
+            var state = new RunState(session.setup.run(), new LateClock(), null, session.traffic, calls, input);
 
             var diagnosis = new AppDiagnosis(session.setup, state, session.traffic, session.topics, session.instance);
 

@@ -9,12 +9,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.crashtest.app.InputProgress;
 import scripts.crashtest.app.RunState;
 import scripts.crashtest.app.RunningApp;
+import scripts.crashtest.history.InputTable;
 
 /** Waits for a server that starts listening at the third poll. */
 class AppServicesTest {
@@ -32,8 +35,9 @@ class AppServicesTest {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), reservation.getLocalPort());
 
         var session = new OfflineSession(directory, "--setup", "true", option, host + address.getPort());
-        var state = new RunState(
-                session.setup.run(), null, null, session.traffic, null, new RunState.InputSide(null, null, null));
+        var progress = InputProgress.ofTopics(new InputTable(), _ -> Optional.empty(), _ -> false, session.output);
+        var input = new RunState.InputSide(null, null, progress);
+        var state = new RunState(session.setup.run(), null, null, session.traffic, null, input);
         AtomicInteger polls = new AtomicInteger();
         try (reservation;
                 ServerSocket server = new ServerSocket()) {

@@ -8,6 +8,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.Outages;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
@@ -161,6 +163,67 @@ class GateEvidenceTest extends OutageEvents {
         with("process", "c", "line", 90);
 
         assertGate("stall=4s", Cli.INCOMPLETE, "Some lines are missing");
+    }
+
+    @Test
+    void aRecordThatWasProcessedBeforeItWasSentProvesAWrongClock() throws Exception {
+        soundRun();
+        join(100);
+        process(1_000, 4_000, 1_000);
+        process(1_001, 5_000, 8_500);
+        member(20_000, "member", "state", "end");
+
+        assertGate("stall=20s", Cli.INCOMPLETE, "The clocks of the steps disagree");
+    }
+
+    /** The watcher's first line stands between two lines that the second process wrote 5 s later. */
+    @ParameterizedTest
+    @CsvSource({"25000, 0", "20000, 14"})
+    void aLateLineProvesAWrongClockOnlyIfNoOtherLineIsPrompt(int secondLineMs, int code) throws Exception {
+        soundRun().inOrder();
+        event(24_000, "other", "news").with("process", "other", "line", 1);
+        event(19_000, "watcher", "news").with("process", "watcher", "line", 1);
+        event(24_500, "other", "news").with("process", "other", "line", 2);
+        event(secondLineMs, "watcher", "news").with("process", "watcher", "line", 2);
+        event(25_500, "other", "news").with("process", "other", "line", 3);
+
+        assertGate(write(directory), "stall=4s", code, code == Cli.OK ? "PASS" : "clocks");
+    }
+
+    @Test
+    void aDeclaredClientWithoutEventsMayHaveStalled() throws Exception {
+        soundRun().event(0, "lab", "experiment", "scenario", "failover", "nodes", 3, "controllers", 0);
+        with("objectives", List.of("stall=4s"), "clients", List.of("producer"));
+        assertGate("stall=4s", Cli.OK, "PASS");
+
+        events.stream()
+                .filter(event -> event.containsKey("clients"))
+                .forEach(event -> event.put("clients", List.of("producer", "consumers")));
+        assertGate("stall=4s", Cli.INCOMPLETE, "a client whose events are missing");
+    }
+
+    /** The user's own group gets its records 3 s after the fault, and commits them after 9 s. */
+    @ParameterizedTest
+    @CsvSource({"2s, 15, 3.00 s", "5s, 14, between 3.00 s and 9.00 s", "10s, 0, PASS"})
+    void aWitnessedGroupsStallLiesBetweenItsDeliveryAndItsCommit(String limit, int code, String text) throws Exception {
+        producer(0, "start", "p")
+                .producer(20_000, "end", "p")
+                .restored(19_000, 2)
+                .fault(5_000, 2, "kill");
+        for (int offset = 0; offset < 200; offset++) {
+            int sent = 100 * offset;
+            ack(0, sent, sent + 5).with("producer", "p", "offset", offset);
+            witness("delivered", offset, sent, sent >= 5_000 ? Math.max(8_000, sent + 10) : sent + 10);
+            witness("committed", offset, sent, sent >= 5_000 ? Math.max(14_000, sent + 20) : sent + 20);
+        }
+        event(20_500, "lab", "group-stopping", "group", "g");
+
+        assertGate("stall=" + limit, code, text);
+    }
+
+    private void witness(String type, int offset, int sent, int at) {
+        event(at, "witness", type, "group", "g", "topic", "t", "partition", 0, "offset", offset, "records", 1);
+        with("from", time(at), "sent", time(sent));
     }
 
     @Test

@@ -190,8 +190,7 @@ class OutageConsumersTest extends OutageEvents {
         killed();
         for (int ms = 1100; ms < 9000; ms += 100) written(ms / 100 % 2, ms, Math.max(4800, ms + 5));
         GroupOutage group = cost();
-        assertEquals(
-                "- - - - - 4105", phases(group.partitions().get(0)), "Nothing acknowledged since 4800 is processed.");
+        assertEquals("- 3550 - - - 4155", phases(group.partitions().get(0)), "Nothing sent since 1200 is processed.");
         assertFalse(group.all().ended());
         assertEquals(Arrays.asList(null, null, null, null), moments(group));
         assertTrue(
@@ -226,7 +225,7 @@ class OutageConsumersTest extends OutageEvents {
 
     @Test
     void theLastRecordOfABatchHasTheHighestOffsetInAnyOrder() {
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         for (int offset : new int[] {4, 5, 4}) {
             ack(0, 95, 100).with("offset", offset);
         }

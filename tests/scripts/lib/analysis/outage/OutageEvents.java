@@ -69,7 +69,7 @@ abstract class OutageEvents extends PlantedEvents<OutageEvents> {
     /** Returns what outages finds in events, in whatever order they are. */
     static OutageFindings found(List<Map<String, Object>> events) {
         // The order of the lines says nothing about the clocks, because a test adds its events in any order.
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         events.forEach(event -> evidence.add(new Object(), new Event(event)));
         return new OutageAnalysis(evidence).findings;
     }

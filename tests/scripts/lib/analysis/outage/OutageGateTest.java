@@ -14,7 +14,7 @@ import scripts.lib.core.events.Event;
 
 /** Tests the SLOs on a run in which node 2 is killed at 10 s, and returns at 70 s. */
 class OutageGateTest {
-    private final RunEvidence evidence = new RunEvidence(true);
+    private final RunEvidence evidence = new RunEvidence();
 
     private static String time(int seconds) {
         return Instant.parse("2027-01-05T00:00:00Z").plusSeconds(seconds).toString();

@@ -64,7 +64,7 @@ class OutageScaleTest {
     private static long bytesAllocatedByAnalysis(int faultCount) {
         int faultIntervalMs = 10_000;
         int faultMs = 2000;
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         for (int sentMs = 0; sentMs < faultCount * faultIntervalMs; sentMs += 100) {
             int phaseMs = sentMs % faultIntervalMs;
             if (phaseMs == faultMs) {
@@ -92,7 +92,7 @@ class OutageScaleTest {
         int recordCount = Integer.parseInt(args[0]);
         int faultMs = recordCount / 2;
 
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         for (int sentMs = 0; sentMs < recordCount; sentMs++) {
             if (sentMs == faultMs) {
                 evidence.add("", killEvent(sentMs));

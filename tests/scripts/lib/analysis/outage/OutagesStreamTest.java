@@ -182,7 +182,7 @@ class OutagesStreamTest extends OutageEvents {
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void findsNoStallAmongManyAcknowledgements() {
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         Map<String, Object> ack = new HashMap<>(Map.of("type", "ack", "topic", "t", "latencyUs", 5000L));
         for (int i = 0; i < 400_000; i++) {
             ack.put("ts", time(i / 20.0));

@@ -129,12 +129,14 @@ class BrowserTest {
                 assertTrue(drawn(panel) > 800, panel + " is empty: " + drawn(panel) + " pixels");
             }
         }
-        assertEquals("147 processed \u00b7 longest stall 4.0 s \u00b7 2 rebalances (longest 3.0 s)", said("processed"));
+        assertEquals(
+                "147 processed \u00b7 longest stall 14.5 s \u00b7 2 rebalances (longest 3.0 s)", said("processed"));
         hover("processed", 9.2);
         assertEquals("140 in this second", said("processed"));
         assertEquals("m-1 owns 0 \u00b7 m-2 owns 1 \u00b7 no partition stalled", said("owners"));
         hover("owners", 11);
-        assertEquals("m-2 owns 1 \u00b7 1 unassigned \u00b7 1 stalled (critical_data-0)", said("owners"));
+        assertEquals(
+                "m-2 owns 1 \u00b7 1 unassigned \u00b7 2 stalled (critical_data-0, critical_data-1)", said("owners"));
         assertEquals("0 in this second \u00b7 3.0 s rebalance starting at 12:00:10.000", said("processed"));
     }
 

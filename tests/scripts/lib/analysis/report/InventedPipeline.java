@@ -136,7 +136,7 @@ final class InventedPipeline {
     }
 
     RunEvidence evidence() {
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         for (int i = 0; i < files.size(); i++) {
             for (Line line : files.get(i)) {
                 evidence.add(i, new Event(line.event()));

@@ -74,7 +74,7 @@ class PendingResultsTest {
 
     @Test
     void effectOnConsumersIsPendingUntilTheyProcessRecordsAgain() throws Exception {
-        PlantedRun run = writingLab().member(9, "m-1", "member", "state", "start");
+        PlantedRun run = new PlantedRun().boot("fast", "all", 0).member(9, "m-1", "member", "state", "start");
         run.assignment(9.5, "m-1", "assigned", 0).member(15, "m-1", "member", "state", "killed");
 
         assertShows(run.processed(15.05, 14.9, 0, 1), "the effect on consumers is not known yet");

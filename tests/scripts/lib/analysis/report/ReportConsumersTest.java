@@ -23,13 +23,13 @@ class ReportConsumersTest {
                 "neither the start nor the end of the group is one");
         assertEquals(List.of(Map.of("t", 10.0, "member", "m-1", "state", "killed")), page.get("memberFaults"));
         assertEquals(147, page.get("records"));
-        assertEquals(4.0, page.get("longestStall"));
+        assertEquals(14.5, page.get("longestStall"), "Partition 1 is never processed again.");
         assertEquals(List.of(140, 7), ReportTest.map(page.get("processed")).get("n"));
         assertEquals(List.of(1), ReportTest.map(page.get("refusedCommits")).get("n"));
         Map<?, ?> first = ReportTest.map(ReportTest.list(page.get("owned")).get(0));
         assertEquals(List.of(3.0, 4.0, 5.0, 5.5, 10.0, 13.0, 23.5), first.get("x"));
         assertEquals(List.of(-1, 1, -1, 0, -1, 1, -2), first.get("owner"));
-        assertEquals(List.of(List.of(10.0, 14.0)), first.get("stalls"));
+        assertEquals(List.of(10.0, 14.0), ReportTest.list(first.get("stalls")).getFirst());
     }
 
     /** Plants a group that stops and begins anew, and one whose only member is killed before it does. */

@@ -471,7 +471,7 @@ class ReportHeaderTest {
         assertContainsInOrder(
                 headerText(
                         plain.writeAndRead(directory.resolve("plain")), tuned.writeAndRead(directory.resolve("tuned"))),
-                "These runs differ in the consumers' request.timeout.ms (default; 1000).");
+                "These runs differ in the consumers' request.timeout.ms (30000; 1000).");
     }
 
     @Test

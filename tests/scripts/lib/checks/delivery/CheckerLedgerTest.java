@@ -34,10 +34,13 @@ class CheckerLedgerTest extends CheckerFixture {
                 "{'ts':'1970-01-01T00:01:40.500000Z','source':'kill-node','type':'fault','node':1,'mode':'kill',"
                         + "'at':'1970-01-01T00:01:40Z'}",
                 "no event",
-                "{'ts':'1970-01-01T00:01:50Z','source':'watch-isr','type':'isr','inSync':48,'replicas':48}",
+                "{'ts':'1970-01-01T00:01:50Z','source':'watch-isr','type':'isr','inSync':48,'replicas':48,"
+                        + "'partitions':16,'online':16,'underReplicated':0}",
                 "{'ts':'1970-01-01T00:02:00Z','source':'start-node','type':'restored','node':1}",
-                "{'ts':'1970-01-01T00:02:05Z','source':'watch-isr','type':'isr','inSync':47,'replicas':48}",
-                "{'ts':'1970-01-01T00:02:10Z','source':'watch-isr','type':'isr','inSync':48,'replicas':48}",
+                "{'ts':'1970-01-01T00:02:05Z','source':'watch-isr','type':'isr','inSync':47,'replicas':48,"
+                        + "'partitions':16,'online':16,'underReplicated':1}",
+                "{'ts':'1970-01-01T00:02:10Z','source':'watch-isr','type':'isr','inSync':48,'replicas':48,"
+                        + "'partitions':16,'online':16,'underReplicated':0}",
                 "{'ts':'1970-01-01T00:03:20Z','source':'kill-node','type':'fault','node':2,'mode':'pause'}",
                 "{'ts':'1970-01-01T00:03:30Z','source':'start-node','type':'restored','node':2}",
                 "{'ts':'1970-01-01T00:05:00Z','source':'kill-node','type':'fault','node':3,'mode':'stop'}")));

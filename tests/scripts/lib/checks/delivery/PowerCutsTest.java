@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.core.events.Event;
+import support.ParsedEvents;
 import support.PlantedRun;
 
 /** Tests that a later check of a lab's ledger detects the run's power cut, and ignores events of unrelated runs. */
@@ -61,15 +61,15 @@ class PowerCutsTest {
     })
     void classifiesOverlappingFaults(String kafka, String steps, PowerLoss expected) {
         PowerCuts powerCuts = new PowerCuts();
-        powerCuts.accept(new Event(Map.of("type", "experiment", "kafka", kafka, "minInSync", 2)));
+        powerCuts.accept(ParsedEvents.of(Map.of("type", "experiment", "kafka", kafka, "minInSync", 2)));
 
-        Instant time = Instant.EPOCH;
+        Instant time = Instant.parse("2027-01-01T00:00:00Z");
         for (String step : steps.split(";")) {
             time = time.plusSeconds(2);
             String keyword = step.substring(0, step.indexOf(' '));
             int node = Integer.parseInt(step.substring(keyword.length() + 1));
             String mode = keyword.equals("power-off") ? "kill" : keyword;
-            powerCuts.accept(new Event(Map.of(
+            powerCuts.accept(ParsedEvents.of(Map.of(
                     "type",
                     keyword.equals("start") ? "restored" : "fault",
                     "node",
@@ -79,7 +79,7 @@ class PowerCutsTest {
                     "ts",
                     time.toString())));
             if (keyword.equals("power-off")) {
-                powerCuts.accept(new Event(Map.of(
+                powerCuts.accept(ParsedEvents.of(Map.of(
                         "type",
                         "power-cut",
                         "node",

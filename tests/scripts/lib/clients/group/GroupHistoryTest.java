@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.GroupEvent;
 import support.PlantedRun;
 
 /** Tests the owners, rebalances, stalls and record counts that are derived from a group's events. */
@@ -49,7 +50,7 @@ class GroupHistoryTest {
     }
 
     private double longestStallSeconds() {
-        return history.longestWait().durationMicros() / 1e6;
+        return history.stalls.longestMicros() / 1e6;
     }
 
     private double unassignedSeconds(int index) {

@@ -45,10 +45,21 @@ final class ScriptedProgram {
     final class Reader {
         private final Client client;
         private final String group;
-        private final Socket socket = new Socket();
-        private final FetchTracker connection = fetches.forConnection(socket);
+        private final Socket socket;
+        private final FetchTracker connection;
 
         private Reader(String clientId, String group) {
+            this(clientId, group, 1);
+        }
+
+        private Reader(String clientId, String group, int brokerPort) {
+            socket = new Socket() {
+                @Override
+                public int getLocalPort() {
+                    return brokerPort;
+                }
+            };
+            connection = fetches.forConnection(socket);
             this.client = new Client(clientId, "");
             this.group = group;
         }
@@ -68,6 +79,11 @@ final class ScriptedProgram {
         Reader reconnect() throws Exception {
             socket.close();
             return new Reader(client.id(), group);
+        }
+
+        /** Keeps the connection to the former leader open. */
+        Reader followLeader() {
+            return new Reader(client.id(), group, socket.getLocalPort() + 1);
         }
 
         Reader commit(long offset) {

@@ -119,6 +119,22 @@ class SharedClientIdTest {
     }
 
     @Test
+    void aLoneConsumerMayAskTheNewLeaderForRecordsThatItHadFetchedAhead() throws Exception {
+        Reader reader = program.join("app", "billing", 0).read(0, 40).commit(20).read(40, 60);
+        reader.followLeader().read(50, 100).commit(100);
+
+        expect("pass");
+    }
+
+    @Test
+    void aLoneConsumerMayRepeatItsFetchAfterATimeout() throws Exception {
+        Reader reader = program.join("app", "billing", 0).read(0, 40).read(40, 60);
+        reader.reconnect().read(40, 100).commit(100);
+
+        expect("pass");
+    }
+
+    @Test
     void instancesOfOneGroupMayShareAClientId() throws Exception {
         program.join("app", "billing", 0).read(0, 60).commit(30);
         program.join("app", "billing", 30).read(30, 80);

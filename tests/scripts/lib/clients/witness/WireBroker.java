@@ -34,9 +34,15 @@ public final class WireBroker implements AutoCloseable {
     /** If this is set, responses carry a correlation ID that matches no request. */
     volatile boolean sendsWrongCorrelationId;
 
-    private final ServerSocket server = new MockServerSocket();
+    private final ServerSocket server;
 
     WireBroker() throws IOException {
+        this(0);
+    }
+
+    /** @param port the port of a broker that has been closed, or 0 for a new one */
+    WireBroker(int port) throws IOException {
+        server = new MockServerSocket("localhost", port);
         startDaemon(() -> {
             while (true) {
                 Socket client = server.accept();

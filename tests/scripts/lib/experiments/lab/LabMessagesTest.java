@@ -74,6 +74,7 @@ class LabMessagesTest {
         };
         for (String bundle : List.of(
                 "experiments/lab/lab-messages",
+                "experiments/drill/drill-messages",
                 "experiments/engine/engine-messages",
                 "faults/model/fault-messages",
                 "cluster/runtime/experiment-messages",
@@ -115,7 +116,7 @@ class LabMessagesTest {
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe(?!Detail)|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
         String packages = ".*/lib/\\w+/(lab|engine|model|timeline|outage|report|workload|runtime|node"
-                + "|events|mystery|delivery|transactions)/\\w+\\.java";
+                + "|drill|events|mystery|delivery|transactions)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();
@@ -195,8 +196,8 @@ class LabMessagesTest {
                                 + " ps|compose-|docker|compose|PATH|Debian|Docker|Kafka|ISR|UTC|PASS|FAIL|INCOMPLETE"
                                 + "|INTERRUPTED|acks|heartbeat|high"
                                 + " watermark|request|SIG\\w+|Java|kraft-lab|resilient-producer|events"
-                                + "|unfenced|librdkafka|flush|kill|stop|pause|disconnect"
-                                + "|KRaft|ZooKeeper|Compose|Ctrl-C|Enter|TCP|HTML|SLO",
+                                + "|unfenced|librdkafka|flush|kill|stop|pause|disconnect|Apache|Spring"
+                                + " Boot|Quarkus|KRaft|ZooKeeper|Compose|Ctrl-C|Enter|TCP|HTML|SLO",
                             "");
             assertFalse(
                     Pattern.compile("[A-Za-z]{2,}").matcher(rest).find(), key + " is half translated: " + ru.get(key));
@@ -459,7 +460,7 @@ class LabMessagesTest {
 
     @Test
     void theTablesOfOutages() throws Exception {
-        RunEvidence evidence = new RunEvidence(true);
+        RunEvidence evidence = new RunEvidence();
         byte[] events = String.join("\n", PlantedRun.controllerKilled().lines()).getBytes(UTF_8);
         new EventReader(event -> evidence.add("", event), damage -> fail(damage.toString()))
                 .readAll(new ByteArrayInputStream(events));

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
+import support.ParsedEvents;
 import support.TestCluster;
 
 /** Tests the lines that the lab draws on a terminal, from planted events. */
@@ -26,7 +27,7 @@ class LabScreenTest {
         Map<String, Object> event = new HashMap<>(Map.of("type", type, "member", member));
         event.put("ts", Cli.timestamp());
         for (int i = 0; i < fields.length; i += 2) event.put((String) fields[i], fields[i + 1]);
-        screen.seen(event);
+        screen.seen(ParsedEvents.of(event));
     }
 
     private String line(String begin) {
@@ -41,7 +42,7 @@ class LabScreenTest {
     void ratesOfThePreviousSecondAreAligned() throws Exception {
         TestCluster.await("the rates of the first second", () -> {
             screen = newScreen();
-            screen.seen(Map.of("type", "ack"));
+            screen.seen(ParsedEvents.of(Map.of("type", "ack")));
             member("processed", "m-1", "records", 40);
             TestCluster.await(
                     "the end of the first second", () -> !line("acks/s").matches("acks/s +- .*"));
@@ -53,7 +54,7 @@ class LabScreenTest {
 
     @Test
     void whatIsProcessedIsBelowWhatIsAcknowledged() {
-        screen.seen(Map.of("type", "ack"));
+        screen.seen(ParsedEvents.of(Map.of("type", "ack")));
         assertEquals("", line("processed/s"), "nobody consumes");
         member("member", "m-1", "state", "start");
         member("member", "m-2", "state", "start");
@@ -74,14 +75,14 @@ class LabScreenTest {
     @Test
     void writesAreLateOnlyAfterSomethingWasBroken() throws Exception {
         String late = "No write acknowledged";
-        screen.seen(Map.of("type", "ack", "records", 200));
+        screen.seen(ParsedEvents.of(Map.of("type", "ack", "records", 200)));
         TestCluster.await("two seconds of silence", () -> line("acks/s").matches(".*stalled for ([2-9]|\\d\\d+)\\..*"));
         assertEquals("", line(late));
-        screen.seen(Map.of("type", "fault"));
+        screen.seen(ParsedEvents.of(Map.of("type", "fault")));
         TestCluster.await("the alarm", () -> !line(late).isEmpty());
         screen.writesEnd();
         assertTrue(line("acks/s").matches("acks/s +- .*"), line("acks/s"));
-        screen.seen(Map.of("type", "ack", "records", 200));
+        screen.seen(ParsedEvents.of(Map.of("type", "ack", "records", 200)));
         assertEquals("", line(late), "another client writes, and the producer was stopped");
     }
 
@@ -94,13 +95,13 @@ class LabScreenTest {
 
     @Test
     void linksAreShownWhileTheyAreCutOrSlow() {
-        screen.seen(Map.of("type", "link", "from", 1, "to", 3, "state", "cut"));
+        screen.seen(ParsedEvents.of(Map.of("type", "link", "from", 1, "to", 3, "state", "cut")));
         assertEquals("links: 1>3 cut", line("links"));
-        screen.seen(Map.of("type", "link", "from", 3, "to", 1, "state", "cut"));
-        screen.seen(Map.of("type", "link", "from", 2, "to", 3, "state", "slow", "delayMs", 200));
+        screen.seen(ParsedEvents.of(Map.of("type", "link", "from", 3, "to", 1, "state", "cut")));
+        screen.seen(ParsedEvents.of(Map.of("type", "link", "from", 2, "to", 3, "state", "slow", "delayMs", 200)));
         assertEquals("links: 1-3 cut, 2>3 +200 ms", line("links"));
         for (int[] link : new int[][] {{1, 3}, {3, 1}, {2, 3}}) {
-            screen.seen(Map.of("type", "link", "from", link[0], "to", link[1], "state", "up"));
+            screen.seen(ParsedEvents.of(Map.of("type", "link", "from", link[0], "to", link[1], "state", "up")));
         }
         assertEquals("", line("links"));
     }

@@ -19,8 +19,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -30,6 +32,7 @@ import scripts.Outages;
 import scripts.Report;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.OutageObjective;
 import scripts.lib.analysis.report.Incident;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.analysis.report.ReportTest;
@@ -41,15 +44,17 @@ import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
-import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.parsed.GroupEvent;
+import scripts.lib.experiments.drill.SloResult;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.options.checks.JUnitOption;
 import support.PlantedRun;
 import support.TestCluster;
@@ -70,7 +75,7 @@ class RunOutputConsistencyTest {
      * @param totalLost the number of lost records of the producer and the load test together
      * @param advice text that every output must contain if records were lost
      */
-    private record Fixture(PlantedRun run, LabVerdict verdict, String abortMessage, long totalLost, String advice) {
+    record Fixture(PlantedRun run, LabVerdict verdict, String abortMessage, long totalLost, String advice) {
         boolean isCompleted() {
             return abortMessage.isEmpty();
         }
@@ -298,7 +303,7 @@ class RunOutputConsistencyTest {
                 GroupEvent.of(new Event(event)).ifPresent(history::accept);
             }
 
-            double longestStallSeconds = history.longestWait().durationMicros() / 1e6;
+            double longestStallSeconds = history.stalls.longestMicros() / 1e6;
             assertEquals(11.3, longestStallSeconds, 0.001);
             assertEquals(longestStallSeconds, report.get("longestStall"));
             assertEquals(longestStallSeconds, longestGroupStallMs(outputs.directory) / 1e3, 0.001);
@@ -316,11 +321,9 @@ class RunOutputConsistencyTest {
         }
     }
 
-    /** Queries the outages command. Unfinished stalls are ignored, because four partitions have no consumer here. */
     private static double longestGroupStallMs(Path runDirectory) throws Exception {
         return TestCluster.run(Outages::run, "" + runDirectory, "--json").events().stream()
                 .filter(event -> event.containsKey("group"))
-                .filter(event -> (Boolean) event.get("ended"))
                 .mapToDouble(event -> (Double) event.get("ms"))
                 .max()
                 .orElseThrow();
@@ -394,22 +397,37 @@ class RunOutputConsistencyTest {
     private static PlantedRun memberFault(String state) {
         PlantedRun run = startedRun("en").writes(25);
         run.member(9, "m-1", "member", "state", "start").member(9, "m-2", "member", "state", "start");
-        run.assignment(9.1, "m-1", "assigned", 0).assignment(9.2, "m-2", "assigned", 1);
+        run.assignment(9.1, "m-1", "assigned", 0).assignment(9.2, "m-2", "assigned", 1, 2, 3, 4, 5);
         for (double at = 10; at < 14; at += 0.5) {
-            run.processed(at, at - 0.2, 0, 5).processed(at, at - 0.2, 1, 5);
+            run.processed(at, at - 0.2, 0, 5);
+            processOtherPartitions(run, at, at - 0.2);
         }
 
         run.member(14, "m-1", "member", "state", state).assignment(24.5, "m-2", "revoked");
-        run.assignment(25, "m-2", "assigned", 0, 1);
+        run.assignment(25, "m-2", "assigned", 0, 1, 2, 3, 4, 5);
         for (double at = 25.5; at < 30; at += 0.5) {
             boolean isBacklog = at == 25.5;
-            run.processed(at, isBacklog ? 14.1 : at - 0.2, 0, 5).processed(at, isBacklog ? 24.6 : at - 0.2, 1, 5);
+            run.processed(at, isBacklog ? 14.1 : at - 0.2, 0, 5);
+            processOtherPartitions(run, at, isBacklog ? 24.6 : at - 0.2);
         }
 
         if (state.equals("paused")) {
             run.assignment(30, "m-1", "lost").member(30.1, "m-1", "member", "state", "end");
         }
         return run.assignment(31, "m-2", "revoked").member(31.1, "m-2", "member", "state", "end");
+    }
+
+    private static void processOtherPartitions(PlantedRun run, double at, double sentAt) {
+        IntStream.rangeClosed(1, 5).forEach(partition -> run.processed(at, sentAt, partition, 5));
+    }
+
+    /** @param run has its own producer, and loses no record */
+    static Fixture drill(PlantedRun run, String objective) {
+        Fixture fixture = completed(run, 0, 0, "");
+        run.events.removeIf(event -> "p1".equals(event.get("producer")));
+        fixture.verdict.scenarioName = LabScenario.FAILOVER;
+        fixture.verdict.objectives = List.of(new OutageObjective.Parser().convert(objective));
+        return fixture;
     }
 
     private static Fixture completed(PlantedRun run, long producerLost, long loadLost, String advice) {
@@ -451,9 +469,9 @@ class RunOutputConsistencyTest {
     }
 
     /** Generates and reads the files and the console output of one fixture. */
-    private static final class Outputs {
+    static final class Outputs {
         private final Fixture fixture;
-        private final Path directory;
+        final Path directory;
         private final Messages messages;
 
         /** The output that the lab prints to a pipe. */
@@ -500,10 +518,12 @@ class RunOutputConsistencyTest {
             Cli.Common common = new Cli.Common();
             common.out = new PrintWriter(stdout, true);
             common.err = ExperimentCluster.quiet();
-            String finalLine = fixture.isCompleted() ? fixture.verdict.sentence(messages, files) : fixture.abortMessage;
+            String finalLine;
 
             Writer eventWriter = Files.newBufferedWriter(directory.resolve("events.jsonl"), StandardOpenOption.APPEND);
             try (LabJournal journal = new LabJournal(common, messages, eventWriter, e -> fail(e))) {
+                judgeObjectives(journal);
+                finalLine = fixture.isCompleted() ? fixture.verdict.sentence(messages, files) : fixture.abortMessage;
                 LabNotebook.Run notebook = new LabNotebook.Run("A run", "lab", false, 3);
                 LabReport report =
                         new LabReport(common, journal, files, fixture.verdict, notebook, TerminalWidth.NO_LIMIT);
@@ -520,6 +540,17 @@ class RunOutputConsistencyTest {
                     .parseArgs("--junit", "" + directory.resolve("junit.xml"));
             fixture.verdict.addTo(junit, finalLine);
             junit.write("lab");
+        }
+
+        private void judgeObjectives(LabJournal journal) {
+            if (!fixture.verdict.objectives.isEmpty()) {
+                var outages =
+                        OutageAnalysis.of(directory.resolve("events.jsonl").toFile());
+                SloResult slo = new SloResult(outages, fixture.verdict.objectives, journal);
+                fixture.verdict.slo = Optional.of(slo);
+                Evidence.emit(slo.table, journal);
+                slo.emitObjectives();
+            }
         }
 
         private String read(String fileName) throws IOException {
@@ -539,7 +570,7 @@ class RunOutputConsistencyTest {
             return staticText(directory.resolve("report.html"));
         }
 
-        private Map<?, ?> reportData() throws Exception {
+        Map<?, ?> reportData() throws Exception {
             return ReportTest.data(directory.resolve("report.html"));
         }
 
@@ -548,7 +579,7 @@ class RunOutputConsistencyTest {
         }
 
         /** Returns the normalized text of each output, by the output's name. */
-        private Map<String, String> normalizedTexts() throws IOException {
+        Map<String, String> normalizedTexts() throws IOException {
             return Map.of(
                     "terminal", normalize(stdout.toString()),
                     "notebook", normalize(read("notebook.md")),

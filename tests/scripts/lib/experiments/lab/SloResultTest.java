@@ -22,6 +22,7 @@ import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.experiments.drill.SloResult;
 import scripts.lib.experiments.engine.ClientSettings;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.Event;
 import scripts.lib.faults.timeline.FaultTimeline;
 import scripts.lib.faults.timeline.InjectedFault;
 import support.AvoidsDefaultPorts;
 import support.FinishedLab;
+import support.ParsedEvents;
 import support.TestCluster;
 import support.TestOrder;
 
@@ -47,7 +47,7 @@ class NewFaultTest {
             FaultTimeline timeline = new FaultTimeline();
             // The events are read without the documented schema, which lists only the built-in faults.
             for (String line : Files.readAllLines(lab.out().resolve("events.jsonl"))) {
-                timeline.accept(new Event(JSON.std.mapFrom(line)));
+                timeline.accept(ParsedEvents.of(JSON.std.mapFrom(line)));
             }
             assertEquals(1, timeline.nodeFaults().size());
             InjectedFault hang = timeline.nodeFaults().get(0);

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Output;
-import scripts.lib.core.events.Event;
+import support.ParsedEvents;
 
 class FaultTimelineTest {
     private static final long MICROS_PER_SECOND = 1_000_000;
@@ -20,7 +20,7 @@ class FaultTimelineTest {
 
     private void add(long second, String type, int node, String mode) {
         String time = Instant.ofEpochSecond(second).toString();
-        timeline.accept(new Event(Map.of("ts", time, "type", type, "node", node, "mode", mode)));
+        timeline.accept(ParsedEvents.of(Map.of("ts", time, "type", type, "node", node, "mode", mode)));
     }
 
     private List<String> modesAt(long second) {
@@ -57,7 +57,7 @@ class FaultTimelineTest {
     void aKillOfARunningNodeCountsAlthoughNoEventShowsTheRestart(String runtime, Boolean isConfirmed, int expected) {
         add(10, "fault", 1, "kill");
         String time = Instant.ofEpochSecond(20).toString();
-        timeline.accept(new Event(Output.ordered(
+        timeline.accept(ParsedEvents.of(Output.ordered(
                 "ts", time, "type", "fault", "node", 1, "mode", "kill", "runtime", runtime, "confirmed", isConfirmed)));
 
         assertEquals(expected, timeline.nodeFaults().size());

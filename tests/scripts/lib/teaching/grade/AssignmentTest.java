@@ -71,7 +71,7 @@ class AssignmentTest {
     @ParameterizedTest
     @CsvSource({"work/task.txt, course/task.txt, true", "other.txt, task.txt, false", "./classic, classic, false"})
     void comparesScenarioFilesByName(String actual, String required, boolean matches) throws Exception {
-        addEvent("\"type\":\"experiment\",\"scenario\":\"" + actual + "\"");
+        addEvent("\"type\":\"experiment\",\"nodes\":3,\"controllers\":0,\"scenario\":\"" + actual + "\"");
 
         Assignment assignment = new Assignment(Optional.of(required), Optional.empty(), Optional.empty());
         assertEquals(matches, assignment.check(GradedRun.read(run)).isEmpty());

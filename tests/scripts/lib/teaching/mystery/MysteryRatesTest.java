@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.steps.resilientproducer.Sender;
+import support.ParsedEvents;
 
 /** Tests the line that a mystery prints for each second. */
 class MysteryRatesTest {
@@ -29,7 +30,7 @@ class MysteryRatesTest {
 
         try (MysteryRates rates = new MysteryRates(new PrintWriter(out, true), messages, () -> backlog)) {
             for (int i = 0; i < acknowledged; i++) {
-                rates.accept(Map.of("type", "ack", "partition", 0, "latencyUs", 72_000));
+                rates.accept(ParsedEvents.of(Map.of("type", "ack", "partition", 0, "latencyUs", 72_000)));
             }
             rates.finishSecond();
         }

@@ -21,7 +21,6 @@
 //SOURCES ../lib/core/cli/ReleasablePipe.java
 //SOURCES ../lib/core/os/EarlierResult.java
 //SOURCES ../lib/core/os/LivePrograms.java
-//SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/ProcessTree.java
 //SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/util/Await.java

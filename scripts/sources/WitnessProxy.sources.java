@@ -55,6 +55,7 @@
 //SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/LocalProcess.java
+//SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/ProcessStat.java
 //SOURCES ../lib/core/os/RecordedProcess.java
 //SOURCES ../lib/core/os/TcpSockets.java

@@ -1,11 +1,13 @@
 package scripts.crashtest.app;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -21,6 +23,9 @@ public final class InputStalls {
     private static final long MICROS_PER_MS = 1_000;
     private static final long NEVER = 0;
 
+    /** A service may reject only the requests for some partitions, so it must accept all of them for this long. */
+    private static final long RECOVERED_AFTER_MS = 2_000;
+
     private final InputProgress progress;
     private final InputTable inputs;
     private final boolean hasSink;
@@ -32,6 +37,7 @@ public final class InputStalls {
 
     private IntPredicate isDelivered = _ -> true;
     private volatile boolean isFollowedClosely;
+    private boolean rejectsWithoutFault;
 
     /** The lowest and the highest value of a period's longest stall. The lowest one has a place in time. */
     public record Bounds(Wait lowest, long mostMicros) {}
@@ -55,11 +61,42 @@ public final class InputStalls {
         return isFollowedClosely;
     }
 
-    synchronized void startPeriod() {
+    public synchronized void startPeriod(long nowMs) {
         times.extendTo(inputs.count());
+        if (times.first() == 0) {
+            rejectsWithoutFault = IntStream.range(0, times.end()).anyMatch(this::isRejected);
+        }
         IntStream.range(times.first(), times.end()).forEach(index -> fedPartitions.add(inputs.partition(index)));
         times.startPeriod(inputs.count());
         ofOutput = new ConsumerStallMeter();
+
+        // An output's timestamp may be the time of its event, which can be years ago.
+        ofOutput.countFrom(nowMs * MICROS_PER_MS);
+    }
+
+    private boolean isRejected(int index) {
+        return progress.hasRequests && !inputs.isAcknowledged(index);
+    }
+
+    /** Returns true if the application has accepted and stored an unbroken run of the requests from this index on. */
+    public synchronized boolean acceptsAllRequests(int firstIndex) {
+        int runStart = firstIndex;
+        for (int index = firstIndex; index < inputs.count(); index++) {
+            if (isRejected(index) || (hasIds() && progress.awaitsOutput(index))) {
+                runStart = index + 1;
+            } else if (inputs.timestampMs(index) - inputs.timestampMs(runStart) >= RECOVERED_AFTER_MS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if output without IDs had waited in a producer since well before this time, and arrived later. */
+    public synchronized boolean wasOutputHeldAt(long atMs) {
+        return ofOutput.longest()
+                .filter(stall -> stall.fromMicros() < (atMs - RECOVERED_AFTER_MS) * MICROS_PER_MS)
+                .filter(stall -> stall.toMicros() > atMs * MICROS_PER_MS)
+                .isPresent();
     }
 
     private boolean hasIds() {
@@ -126,7 +163,8 @@ public final class InputStalls {
         update(nowMs);
         long openUntilMs = isCutShort ? nowMs : NEVER;
         IntToLongFunction previousMs = hasIds() ? this::earliestMs : this::latestMs;
-        long measured = measure(times.end(), inputs::timestampMs, this::latestMs, previousMs, openUntilMs)
+        IntToLongFunction doneMs = afterLastRejection(this::latestMs);
+        long measured = measure(times.end(), inputs::timestampMs, doneMs, previousMs, openUntilMs)
                 .longestMicros();
 
         int end = IntStream.range(times.first(), times.end())
@@ -148,9 +186,25 @@ public final class InputStalls {
     /** A consumer that works through a large fetch gets no deliveries, but its commits show that it makes progress. */
     private ConsumerStallMeter lowest(long openUntilMs) {
         IntToLongFunction previousMs = hasIds() ? this::latestMs : this::earliestMs;
-        var earliest = measure(times.end(), inputs::timestampMs, this::earliestMs, previousMs, openUntilMs);
-        var latest = measure(times.end(), inputs::timestampMs, this::latestMs, this::latestMs, openUntilMs);
+        UnaryOperator<IntToLongFunction> done =
+                rejectsWithoutFault ? UnaryOperator.identity() : this::afterLastRejection;
+        var earliest = measure(times.end(), inputs::timestampMs, done.apply(this::earliestMs), previousMs, openUntilMs);
+        var latest = measure(times.end(), inputs::timestampMs, done.apply(this::latestMs), this::latestMs, openUntilMs);
         return earliest.longestMicros() <= latest.longestMicros() ? earliest : latest;
+    }
+
+    /** An accepted request doesn't end a stall if it lies closely between two rejected ones. */
+    private IntToLongFunction afterLastRejection(IntToLongFunction doneMs) {
+        BitSet amongRejected = new BitSet();
+        int[] rejected = IntStream.range(times.first(), times.end())
+                .filter(this::isRejected)
+                .toArray();
+        for (int i = 1; i < rejected.length; i++) {
+            if (inputs.timestampMs(rejected[i]) - inputs.timestampMs(rejected[i - 1]) < RECOVERED_AFTER_MS) {
+                amongRejected.set(rejected[i - 1], rejected[i]);
+            }
+        }
+        return index -> amongRejected.get(index) ? NEVER : doneMs.applyAsLong(index);
     }
 
     /** A record that never reaches the output was done when it was committed. The checks count it as lost. */
@@ -184,7 +238,7 @@ public final class InputStalls {
             TopicPartition partition = inputs.partition(index);
             waitingSinceMs.putIfAbsent(partition, sentMs.applyAsLong(index));
             long atMs = doneMs.applyAsLong(index);
-            if (atMs != NEVER && (!progress.hasRequests || inputs.isAcknowledged(index))) {
+            if (atMs != NEVER && !isRejected(index)) {
                 meter.handled(
                         partition,
                         waitingSinceMs.remove(partition) * MICROS_PER_MS,

@@ -61,7 +61,7 @@ public interface RunningApp {
     }
 
     default void startPeriod(String title) {
-        state().stalls.startPeriod();
+        state().stalls.startPeriod(state().clock.now().toEpochMilli());
         record(new Entry.PeriodStart(title, state().clock.now()));
     }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 import scripts.crashtest.app.AppWaits;
 import scripts.crashtest.app.InputProgress;
 import scripts.crashtest.app.InputStalls;
@@ -29,7 +28,9 @@ final class NodeFailure {
     private final AppWaits waits;
     private final int node;
     private final long startMs;
+    private final int firstInput;
     private final Hook suspension;
+    private OptionalLong recoveredAtMs = OptionalLong.empty();
     private OptionalLong endMs = OptionalLong.empty();
     private boolean hasCommitted;
     private boolean hasFailedToRecover;
@@ -41,6 +42,7 @@ final class NodeFailure {
         state = app.state();
         waits = new AppWaits(app);
         startMs = start.toEpochMilli();
+        firstInput = app.progress().fed();
 
         // The period's whole stall is judged at its end, so a miss doesn't keep the later faults from running.
         suspension = state.excuses.suspendLimit();
@@ -78,18 +80,13 @@ final class NodeFailure {
             hasFailedToRecover = !waits.within(timeout, () -> {
                 app.pollOutput();
                 hasCommitted |= !state.traffic.commitsOffsets() || progress.committedPrefix() >= end;
-                return hasCommitted && state.stalls.areDoneBefore(end) && acceptsRequests(first, end);
+                return hasCommitted
+                        && state.stalls.areDoneBefore(end)
+                        && (!progress.hasRequests || state.stalls.acceptsAllRequests(first));
             });
+            hasFailedToRecover |= !state.stalls.isEveryPartitionFed(firstInput);
+            recoveredAtMs = OptionalLong.of(state.clock.now().toEpochMilli());
         }
-    }
-
-    private boolean acceptsRequests(int first, int end) {
-        InputProgress progress = app.progress();
-        return !progress.hasRequests
-                || first == end
-                || IntStream.range(first, progress.fed())
-                        .anyMatch(index -> progress.inputs.isAcknowledged(index)
-                                && !(progress.output.tracksIds() && progress.awaitsOutput(index)));
     }
 
     /** Call this when the scenario no longer waits for the cluster. Later pauses of the input are intended. */
@@ -104,11 +101,15 @@ final class NodeFailure {
         onOver();
         InputStalls.Bounds bounds = state.stalls.bounds(
                 startMs, endMs.orElseThrow(), state.clock.now().toEpochMilli(), isCutShort);
+
+        // The node's return may have released that output, so the stall would have been longer in a real failure.
+        boolean wasReleased = recoveredAtMs.stream().anyMatch(state.stalls::wasOutputHeldAt);
+        boolean isBounded = !hasFailedToRecover && !isCutShort && !wasReleased;
         app.record(new Entry.NodeFailure(
                 node,
                 Event.instant(bounds.lowest().from()),
                 bounds.lowest().length() / MICROS_PER_MS,
-                Optional.of(bounds.mostMicros() / MICROS_PER_MS).filter(_ -> !hasFailedToRecover && !isCutShort),
+                Optional.of(bounds.mostMicros() / MICROS_PER_MS).filter(_ -> isBounded),
                 state.plan.limits().maxStall().map(Duration::toMillis)));
     }
 

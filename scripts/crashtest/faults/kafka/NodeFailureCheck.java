@@ -114,7 +114,9 @@ final class NodeFailureCheck implements HistoryCheck {
     private static String describeDoubt(History history, Failure failure) {
         String subject = failure.period.title() + ": ";
         if (!failure.range.isBounded()) {
-            return subject + "The application didn't write and commit new records while the node was down.";
+            return subject
+                    + "The run didn't see new records of every partition written and committed while the node was"
+                    + " down.";
         }
         if (failure.period.has(Entry.Suspended.class)) {
             return subject + "The test itself was suspended during the stall, so repeat the run.";

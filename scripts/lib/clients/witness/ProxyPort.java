@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import scripts.lib.core.os.Platform;
 import scripts.lib.core.util.Daemons;
 
 /** One port of the proxy, which can also behave like that of a dead or a lost host. This class is thread-safe. */
@@ -64,6 +65,10 @@ final class ProxyPort {
     /** A bound socket refuses connections, but keeps the kernel from giving the port to another program. */
     private Socket reserve() throws IOException {
         Socket holder = new Socket();
+        if (!Platform.refusesAtBoundPorts()) {
+            return holder;
+        }
+
         try {
             holder.setReuseAddress(true);
             holder.bind(address);

@@ -65,6 +65,11 @@ public final class Platform {
         return OperatingSystem.IS_WINDOWS && process.info().command().orElse("").endsWith("conhost.exe");
     }
 
+    /** Returns true if a port that is bound without a listener refuses connections. On macOS, they hang. */
+    public static boolean refusesAtBoundPorts() {
+        return System.getProperty("os.name").equals("Linux");
+    }
+
     /** Returns the name of the mechanism that kills a local process. */
     public static String killMechanism() {
         return OperatingSystem.IS_WINDOWS ? "TerminateProcess" : "SIGKILL";

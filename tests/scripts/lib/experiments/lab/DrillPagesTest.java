@@ -110,7 +110,8 @@ class DrillPagesTest {
         assertEquals(FAULTS, texts("[data-type=slo-table] td:last-child").size());
         assertEquals(List.of(), browser.js("""
             const cells = [...document.querySelectorAll('[data-type=slo-table] td')];
-            const isCutOff = cell => cell.getBoundingClientRect().right > 390 || cell.scrollWidth > cell.clientWidth + 1;
+            const isCutOff = cell =>
+                cell.getBoundingClientRect().right > 390 || cell.scrollWidth > cell.clientWidth + 1;
             const isCramped = cell => cell.cellIndex === 1 && cell.clientWidth < 250;
             return cells.filter(cell => isCutOff(cell) || isCramped(cell)).map(cell => cell.textContent);
             """));

@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/watchisr, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 93e085fd
+// The formatter notices an edit by this checksum: 5acd7c33
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -427,6 +427,7 @@ public class WatchIsr implements Callable<Integer> {
         final ClusterObserver observer;
         final TopicReader topicReader;
         private final RecoveryTracker recoveries = new RecoveryTracker();
+        private final RestartedBrokers restarted = new RestartedBrokers();
         private final AdminPoll<WatchedTopics> topics;
         private final AdminPoll<Void> sizes;
 
@@ -458,6 +459,7 @@ public class WatchIsr implements Callable<Integer> {
             Optional<Throwable> error = topics.collect(deadlineNanos);
             sizes.collect(System.nanoTime());
             state = observer.judge();
+            restarted.update(state.ports(), state.running());
 
             if (state.status() == QuorumStatus.FAILED && state.sample().isEmpty()) {
                 throw observer.quorumError();
@@ -511,7 +513,7 @@ public class WatchIsr implements Callable<Integer> {
                     List.copyOf(unfenced),
                     nodes,
                     dedicated,
-                    state.running(),
+                    restarted.withoutStarting(state.running(), unfenced),
                     state.activeQuorum().map(QuorumSample::absentVoters).orElse(Set.of()),
                     nodes.keySet().stream()
                             .filter(id -> state.portOf(id) == PortState.REJECTS)
@@ -782,6 +784,35 @@ public class WatchIsr implements Callable<Integer> {
                     .filter(replica -> replica != null && !replica.isFuture())
                     .map(replica -> replica.size())
                     .findFirst();
+        }
+    }
+
+    /**
+     * Remembers the brokers that were seen dead, and haven't responded since. A restarted node votes several seconds
+     * before
+     * it serves its replicas, and Kafka hasn't fenced it if there was no quorum.
+     */
+    static final class RestartedBrokers {
+        private final Set<Integer> reached = new HashSet<>();
+        private final Set<Integer> died = new HashSet<>();
+
+        /** A closed port alone proves no death, because only this client's tunnel may have ended. */
+        void update(Map<Integer, PortState> ports, Set<Integer> running) {
+            ports.forEach((id, port) -> {
+                if (port == PortState.RESPONDS) {
+                    reached.add(id);
+                    died.remove(id);
+                } else if (port == PortState.CLOSED && reached.contains(id) && !running.contains(id)) {
+                    died.add(id);
+                }
+            });
+        }
+
+        /** Returns the running nodes without those that Kafka still lists as serving from before their death. */
+        Set<Integer> withoutStarting(Set<Integer> running, Set<Integer> unfenced) {
+            Set<Integer> alive = new HashSet<>(running);
+            alive.removeIf(id -> died.contains(id) && unfenced.contains(id));
+            return alive;
         }
     }
 

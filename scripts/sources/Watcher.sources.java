@@ -50,6 +50,7 @@
 //SOURCES ../lib/steps/watchisr/Recovery.java
 //SOURCES ../lib/steps/watchisr/RecoveryTracker.java
 //SOURCES ../lib/steps/watchisr/ReplicaCounts.java
+//SOURCES ../lib/steps/watchisr/RestartedBrokers.java
 //SOURCES ../lib/steps/watchisr/Snapshot.java
 //SOURCES ../lib/steps/watchisr/StateText.java
 //SOURCES ../lib/steps/watchisr/TopicReader.java

@@ -80,21 +80,21 @@ public final class ServiceAdvice {
         }
 
         String key = outage.moments().led() == null ? "service.unwatched-phase" : "service.own-phase";
-        return new Paragraph(ms, journal.text(key, ms / MS_PER_SECOND), adviseService(outage, ms));
+        return explainService(outage, ms, journal.text(key, ms / MS_PER_SECOND));
     }
 
-    private String adviseService(Outage outage, double ms) {
+    private Paragraph explainService(Outage outage, double ms, String sentence) {
         Gap stall = outage.worst();
         Optional<String> fewOffsets = ReplicaShortage.of(journal).ofOffsets();
         Instant restored = outage.moments().restored();
         if (fewOffsets.isPresent() && (restored == null || !stall.to().isBefore(restored))) {
-            return MissAdvice.advise(StallCause.TOO_FEW_OFFSET_REPLICAS, journal);
+            return new Paragraph(ms, sentence, MissAdvice.advise(StallCause.TOO_FEW_OFFSET_REPLICAS, journal));
         }
 
         boolean beganInSilence = outage.fault().first().has(Fault.Effect.UNRESPONSIVE)
                 && (restored == null || stall.from().isBefore(restored));
         if (!beganInSilence) {
-            return journal.text("service.unexplained");
+            return new Paragraph(ms, sentence, journal.text("service.unexplained"));
         }
 
         // A request can only be the cause if it has waited for much of the phase.
@@ -108,10 +108,10 @@ public final class ServiceAdvice {
                 .or(() -> clients.stream().findFirst())
                 .map(client -> ClientLibrary.of(client.software()))
                 .orElse(ClientLibrary.OTHER);
-        return evidence + " "
-                + StallCause.ofSilentNode(library)
-                        .map(cause -> journal.text(cause.adviceKey))
-                        .orElseGet(this::adviseJava);
+        String advice = StallCause.ofSilentNode(library)
+                .map(cause -> journal.text(cause.adviceKey))
+                .orElseGet(this::adviseJava);
+        return new Paragraph(ms, sentence + " " + evidence, advice);
     }
 
     private String adviseJava() {

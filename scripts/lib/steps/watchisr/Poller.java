@@ -35,6 +35,7 @@ final class Poller implements AutoCloseable {
     final ClusterObserver observer;
     final TopicReader topicReader;
     private final RecoveryTracker recoveries = new RecoveryTracker();
+    private final RestartedBrokers restarted = new RestartedBrokers();
     private final AdminPoll<WatchedTopics> topics;
     private final AdminPoll<Void> sizes;
 
@@ -66,6 +67,7 @@ final class Poller implements AutoCloseable {
         Optional<Throwable> error = topics.collect(deadlineNanos);
         sizes.collect(System.nanoTime());
         state = observer.judge();
+        restarted.update(state.ports(), state.running());
 
         if (state.status() == QuorumStatus.FAILED && state.sample().isEmpty()) {
             throw observer.quorumError();
@@ -119,7 +121,7 @@ final class Poller implements AutoCloseable {
                 List.copyOf(unfenced),
                 nodes,
                 dedicated,
-                state.running(),
+                restarted.withoutStarting(state.running(), unfenced),
                 state.activeQuorum().map(QuorumSample::absentVoters).orElse(Set.of()),
                 nodes.keySet().stream()
                         .filter(id -> state.portOf(id) == PortState.REJECTS)

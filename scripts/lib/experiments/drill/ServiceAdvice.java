@@ -104,7 +104,10 @@ public final class ServiceAdvice {
                 .filter(wait -> 2 * wait.length.toMillis() >= ms)
                 .max(Comparator.comparing(LongWait::length));
         String evidence = journal.text(request.isPresent() ? "service.request" : "service.no-request");
+
+        // Some libraries name themselves only on their first connection.
         ClientLibrary library = request.map(LongWait::client)
+                .filter(clients::contains)
                 .or(() -> clients.stream().findFirst())
                 .map(client -> ClientLibrary.of(client.software()))
                 .orElse(ClientLibrary.OTHER);

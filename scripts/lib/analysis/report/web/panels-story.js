@@ -115,7 +115,7 @@ function ratesAroundStalls({ rate: bins, gaps }) {
   }
 
   const stalls = joinedSpans(gaps);
-  const highestRate = max(rates.map(rate => rate ?? 0), 0);
+  const highestRate = max(Array.from(rates, rate => rate ?? 0), 0);
 
   /** @type {[t: number, rate: number][]} */
   const steps = [];

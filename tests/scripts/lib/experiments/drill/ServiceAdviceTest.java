@@ -31,6 +31,8 @@ class ServiceAdviceTest {
     @TempDir
     Path directory;
 
+    private boolean isConnectionNamed = true;
+
     private String advise(String mode, double leaderSeconds, Client... clients) throws Exception {
         PlantedRun run = new PlantedRun().experiment("failover").controller(0, 2, 7);
         run.led(1, 0, 1, 3, 1, 2, 3).fault(FAULT_AT, 1, mode).led(FAULT_AT + leaderSeconds, 0, 2, 4, 2, 3);
@@ -42,7 +44,8 @@ class ServiceAdviceTest {
         journal.brokerSettings = Map.of("num.partitions", "8");
         Instant fault = Instant.parse(run.ts(FAULT_AT));
         var stall = new Wait(Event.micros(fault), Event.micros(fault.plusSeconds(STALL_SECONDS)), true);
-        var request = new ServiceAdvice.LongWait(clients[0], fault, Duration.ofSeconds(STALL_SECONDS));
+        Client waiting = isConnectionNamed ? clients[0] : new Client(clients[0].id(), "");
+        var request = new ServiceAdvice.LongWait(waiting, fault, Duration.ofSeconds(STALL_SECONDS));
 
         return new ServiceAdvice(outages, List.of(clients), List.of(request), journal)
                 .explain(fault.minusMillis(1), stall, Duration.ofSeconds(10)).stream()
@@ -65,6 +68,15 @@ class ServiceAdviceTest {
 
         assertTrue(advice.contains(expected), advice);
         assertFalse(advice.contains(foreign), advice);
+    }
+
+    @Test
+    void aLibraryNeedsToNameItselfOnlyOnce() throws Exception {
+        isConnectionNamed = false;
+
+        String advice = advise("pause", 2, new Client("app", "platformatic-kafka 2.15.0"));
+
+        assertTrue(advice.contains("`requestTimeout`"), advice);
     }
 
     @Test

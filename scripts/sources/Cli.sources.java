@@ -14,6 +14,7 @@
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/KafkaSecrets.java
 //SOURCES ../lib/core/cli/LogMasker.java
+//SOURCES ../lib/core/cli/LoggedPasswords.java
 //SOURCES ../lib/core/cli/MaskedStream.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Output.java

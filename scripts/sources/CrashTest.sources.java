@@ -21,6 +21,12 @@
 //SOURCES ../crashtest/app/container/DockerRun.java
 //SOURCES ../crashtest/app/container/EngineClient.java
 //SOURCES ../crashtest/app/container/NetworkMembers.java
+//SOURCES ../crashtest/app/filter/ConnectJudge.java
+//SOURCES ../crashtest/app/filter/FilterListener.java
+//SOURCES ../crashtest/app/filter/FilterProgram.java
+//SOURCES ../crashtest/app/filter/FilteredStart.java
+//SOURCES ../crashtest/app/filter/HeldThread.java
+//SOURCES ../crashtest/app/filter/Kernel.java
 //SOURCES ../crashtest/app/live/AppCommand.java
 //SOURCES ../crashtest/app/live/AppConfiguration.java
 //SOURCES ../crashtest/app/live/AppDiagnosis.java
@@ -41,7 +47,9 @@
 //SOURCES ../crashtest/app/live/CommitGaps.java
 //SOURCES ../crashtest/app/live/Companion.java
 //SOURCES ../crashtest/app/live/ConfiguredServers.java
+//SOURCES ../crashtest/app/live/ConnectionGate.java
 //SOURCES ../crashtest/app/live/ConnectionGuard.java
+//SOURCES ../crashtest/app/live/ConnectionWatch.java
 //SOURCES ../crashtest/app/live/Coordinators.java
 //SOURCES ../crashtest/app/live/DeclaredDependency.java
 //SOURCES ../crashtest/app/live/Deliveries.java
@@ -49,6 +57,7 @@
 //SOURCES ../crashtest/app/live/EvictionDetector.java
 //SOURCES ../crashtest/app/live/FirstRecords.java
 //SOURCES ../crashtest/app/live/Forwarders.java
+//SOURCES ../crashtest/app/live/Guarded.java
 //SOURCES ../crashtest/app/live/InstanceTraffic.java
 //SOURCES ../crashtest/app/live/IntermediateTopics.java
 //SOURCES ../crashtest/app/live/KafkaAddresses.java

@@ -13,9 +13,16 @@ import scripts.lib.core.cli.Secrets;
  * The options of a run that don't depend on how the application is started.
  *
  * @param header what the checks need to know, which starts each history
+ * @param isKeyedTable true if the user has declared that the sink keeps one row for each key
  */
 public record RunPlan(
-        Entry.Header header, InputPlan input, int instances, Limits limits, Servers servers, Secrets secrets) {
+        Entry.Header header,
+        InputPlan input,
+        boolean isKeyedTable,
+        int instances,
+        Limits limits,
+        Servers servers,
+        Secrets secrets) {
     public static final int MAX_INSTANCES = 9;
 
     /** @param outputDelay how long the output may follow its commit */

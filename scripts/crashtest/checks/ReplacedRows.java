@@ -51,9 +51,7 @@ final class ReplacedRows {
                 "The sink has only one row for each key, and the row of "
                         + history.keys().nameOf(index)
                         + " holds the later ID " + later + ". Give each record its own row."
-                        + (history.header.compareChosen()
-                                ? " If one row for each key is intended, leave out --compare."
-                                : ""),
+                        + " If one row for each key is intended, add --keyed-table.",
                 Mechanism.REMOVED_FROM_SINK));
     }
 }

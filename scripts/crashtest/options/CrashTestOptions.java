@@ -76,6 +76,7 @@ public final class CrashTestOptions {
             "--explore",
             "--junit",
             "--compare",
+            "--keyed-table",
             "--guarantee",
             "--max-stall",
             "--broker-config",
@@ -287,6 +288,9 @@ public final class CrashTestOptions {
         plan.http().ifPresent(this::validateHttp);
         chooseComparison(plan.records());
         require(
+                !input.isKeyedTable || (outputCommand != null && compare == Compare.IDS),
+                "--keyed-table needs an --output-command that prints the ID in each row, and no other comparison.");
+        require(
                 ignoredFields.isEmpty() || compare != Compare.IDS,
                 "--ignore-field has no effect if only IDs are compared. Add --compare records or --compare"
                         + " final-values.");
@@ -315,7 +319,8 @@ public final class CrashTestOptions {
                 !allowsRescue);
         var limits = new RunPlan.Limits(
                 common.options.timeout, startupTimeout, Optional.ofNullable(maxStall), outputDelay, failsFast);
-        var run = new RunPlan(header, plan, instances, limits, services.toServers(), common.secrets);
+        var run =
+                new RunPlan(header, plan, input.isKeyedTable, instances, limits, services.toServers(), common.secrets);
 
         return new AppSetup(
                 run,

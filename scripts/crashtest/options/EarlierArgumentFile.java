@@ -1,6 +1,8 @@
 package scripts.crashtest.options;
 
+import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,10 +10,12 @@ import scripts.lib.core.cli.ShellWords;
 
 /**
  * Opens the crash-test.args of runs from before 0.9.0. Those releases wrote escapes inside single quotes, and left a
- * dollar sign unquoted. Their files have no header, so only the name and the syntax identify them.
+ * dollar sign unquoted. Their files have no header, so the name, the syntax and the run's history identify them.
  */
 final class EarlierArgumentFile {
     private static final Pattern STORED_NAME = Pattern.compile("crash-test\\.args(\\.before-\\d+)?");
+
+    private static final Duration MAX_STORING_TIME = Duration.ofSeconds(30);
 
     /** Matches a comment, the continuation of a line, or a whole argument. */
     private static final Pattern TOKEN = Pattern.compile("(?m)#.*|\\\\\\h*+$"
@@ -32,7 +36,7 @@ final class EarlierArgumentFile {
             return text;
         }
 
-        boolean isStored = STORED_NAME.matcher(file.getFileName().toString()).matches();
+        boolean isStored = isStored(file);
         return TOKEN.matcher(text).replaceAll(token -> {
             if (!isStored && "'".equals(token.group("quote")) && token.group().contains("\\")) {
                 long line = text.substring(0, token.end()).lines().count();
@@ -43,6 +47,14 @@ final class EarlierArgumentFile {
             // The space keeps a comment apart from a closing quote.
             return " " + Matcher.quoteReplacement(isStored ? requote(token) : token.group());
         });
+    }
+
+    /** A file that has changed since its run may have lines in today's syntax. */
+    private static boolean isStored(Path file) {
+        File history = file.resolveSibling("history.jsonl").toFile();
+        return STORED_NAME.matcher(file.getFileName().toString()).matches()
+                && history.isFile()
+                && file.toFile().lastModified() <= history.lastModified() + MAX_STORING_TIME.toMillis();
     }
 
     private static String requote(MatchResult token) {

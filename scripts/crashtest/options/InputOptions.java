@@ -24,6 +24,8 @@ import scripts.lib.experiments.scenario.TypedOptions;
 
 /** The options of crash-test that describe the input. Most of them apply to the --input or --preload before them. */
 public final class InputOptions {
+    private static final int KEYS_OF_A_TABLE = 12;
+
     static final String FIRST_RUN = "Options for a first run";
     public static final String NEEDS_PORT_FOR_EACH_INSTANCE =
             "Each instance needs its own port. Put {instance} into --input-url, as in http://localhost:808{instance}/.";
@@ -102,8 +104,15 @@ public final class InputOptions {
             names = "--keys",
             paramLabel = "N",
             description = "Spread the input over this many keys, find the ID in the output's value, and check the order"
-                    + " of the output within each key. A sink with one row for each key must hold the newest records.")
+                    + " of the output within each key.")
     Integer keys;
+
+    @Option(
+            names = "--keyed-table",
+            description =
+                    "Declare that the sink keeps one row for each key, which must hold the ID of that key's newest"
+                            + " record. The default of --keys is then " + KEYS_OF_A_TABLE + ".")
+    boolean isKeyedTable;
 
     /** Says how the files were read, once {@link #toPlan} has returned. */
     public final List<String> remarks = new ArrayList<>();
@@ -174,6 +183,9 @@ public final class InputOptions {
     }
 
     private void spreadOverKeys(InputRecords records) {
+        if (keys == null && isKeyedTable) {
+            keys = KEYS_OF_A_TABLE;
+        }
         if (keys == null) {
             return;
         }

@@ -71,8 +71,9 @@ final class ServiceOptions {
 
     @Option(
             names = "--allow-unwatched",
-            description = "Run although this system hides the connections of your programs, as Docker Desktop does."
-                    + " They can then write made-up records to any server that their settings don't reveal.")
+            description = "Run although this system hides the connections of your programs, as Docker Desktop does, and"
+                    + " without Linux's filter, which keeps sudo from working. They can then write made-up records"
+                    + " to any server that their settings don't reveal.")
     boolean allowsUnwatched;
 
     /** Throws {@link Cli.Exit} if an option is invalid, or if a server that should already run doesn't. */
@@ -93,7 +94,8 @@ final class ServiceOptions {
                         .toList(),
                 Optional.ofNullable(setupCommand),
                 launchers,
-                chooseRegistry(plan, application.command, declared));
+                chooseRegistry(plan, application.command, declared),
+                allowsUnwatched);
         if (setupCommand == null && companions.isEmpty()) {
             declared.forEach(dependency -> dependency.reach(Cli.USAGE));
         }

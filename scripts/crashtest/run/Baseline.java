@@ -79,10 +79,7 @@ final class Baseline {
         recognizeMirror();
         requireProxiedWrites();
         if (hasMissingIds()) {
-            // Options for filters and IDs don't help a table that replaces its rows. The checks describe that.
-            if (!survey.resemblesKeyedTable()) {
-                stage.record(new Entry.Hint(suggest()));
-            }
+            stage.record(new Entry.Hint(suggest()));
         } else if (!plan.header().faultless()) {
             new CommitMeasurement(stage).run();
             stage.drain();
@@ -100,7 +97,7 @@ final class Baseline {
         Duration feeding = Duration.between(start, stage.clock.now());
 
         // The records that probe the sink say nothing about the speed, so their time doesn't count.
-        Optional<Instant> caughtUpAt = first == 0 ? survey.classify() : Optional.empty();
+        Optional<Instant> caughtUpAt = first == 0 ? survey.confirm() : Optional.empty();
         if (survey.hasFoundMisfit()) {
             // A drain would wait for records that the table isn't meant to keep.
             return Duration.ZERO;
@@ -189,7 +186,9 @@ final class Baseline {
                     + " if that is an output, or --compare records if the application filters records.";
         }
         if (!isAllMissing) {
-            return "If the application filters records, add --compare records.";
+            boolean mayBeKeyed = plan.header().sink() && plan.header().keys().isPresent();
+            return (mayBeKeyed ? "If the sink is meant to keep one row for each key, add --keyed-table. " : "")
+                    + "If the application filters records, add --compare records.";
         }
         return plan.header().sink()
                 ? "The output command printed nothing. Check it, and whether the application accepts the input"

@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import scripts.crashtest.app.KeyedSink;
 import scripts.crashtest.checks.KeyedTableCheck;
 import scripts.crashtest.faults.Stage;
@@ -21,15 +19,12 @@ import scripts.crashtest.history.Entry;
 import scripts.crashtest.output.OutputRecorder;
 
 /**
- * Decides without a fault what kind of table the sink is: a keyed table, nearly one, or a table whose IDs are compared.
- * Later, it tests whether a missing record is of a kind that the application stores at all.
+ * Confirms without a fault that the sink is the keyed table that the user has declared. Later, it tests whether a
+ * missing record is of a kind that the application stores at all.
  */
 final class TableSurvey {
     /** An application that filters records is unlikely to store this many in a row. */
     private static final int PROBE_RECORDS = 24;
-
-    /** A table that keeps only the last few versions of each key has fewer rows for one. */
-    private static final int ROWS_OF_A_JOURNAL = 12;
 
     /** A template that no probe has reached by then is tested only if one of its records goes missing. */
     private static final Duration MAX_PROBE_TIME = Duration.ofSeconds(10);
@@ -57,9 +52,8 @@ final class TableSurvey {
      * Call this once the first records have been fed. If it feeds any of its own, it returns the time at which the
      * application had handled the first ones.
      */
-    Optional<Instant> classify() throws Exception {
-        Entry.Header header = stage.plan.header();
-        if (header.keys().isEmpty() || !header.sink() || !output.tracksIds() || header.compareChosen()) {
+    Optional<Instant> confirm() throws Exception {
+        if (!stage.plan.isKeyedTable()) {
             return Optional.empty();
         }
 
@@ -69,7 +63,7 @@ final class TableSurvey {
             // The newest record of every key may be a deletion. The input's first record is unlikely to be one.
             storesRepetitions(List.of(0));
         }
-        if (output.sinkRows().isEmpty() || keepsEveryRecord()) {
+        if (output.sinkRows().isEmpty()) {
             return Optional.empty();
         }
 
@@ -85,23 +79,10 @@ final class TableSurvey {
             output.useKeyedTable(new Entry.KeyedTable(stage.feeder.count(), templates));
             stage.feeder.limitBy(sink);
         } else {
-            Entry nearlyKeyed = new Entry.NearlyKeyed(stage.feeder.count(), templates);
-            hasFoundMisfit = isNearlyKeyed();
-            if (hasFoundMisfit) {
-                stage.record(nearlyKeyed);
-            }
+            hasFoundMisfit = true;
+            stage.record(new Entry.NearlyKeyed(stage.feeder.count(), templates));
         }
         return Optional.of(caughtUpAt);
-    }
-
-    /** Returns true if the sink keeps one row for each key, or nearly does, even if --compare overrides that. */
-    boolean resemblesKeyedTable() {
-        return stage.plan.header().keys().isPresent()
-                && (hasReplacedRow || (!output.sinkRows().isEmpty() && hasOneRowPerKey() && hasFedUpdates()));
-    }
-
-    private boolean hasFedUpdates() {
-        return sink.keys().isUpdate(stage.feeder.count() - 1);
     }
 
     /** Shows which templates create a row. That can't be tested any more once every key has a row. */
@@ -113,46 +94,12 @@ final class TableSurvey {
         }
     }
 
-    private boolean keepsEveryRecord() throws Exception {
-        if (mostRowsOfOneKey() < ROWS_OF_A_JOURNAL) {
-            return false;
-        }
-
-        stage.drain();
-        BitSet rows = output.sinkRows();
-        return IntStream.range(0, stage.feeder.count())
-                .filter(stage.progress.inputs::isAcknowledged)
-                .allMatch(index -> rows.get(index) || output.isDeadLettered(index));
-    }
-
-    /** Call this after an update has failed to replace its key's row. */
-    private boolean isNearlyKeyed() throws Exception {
-        // Repeating a stored record pushes out an old row, unless the sink keeps whatever it doesn't filter.
-        int newest = output.sinkRows().length() - 1;
-        if (!hasReplacedRow && newest >= 0) {
-            storesRepetitions(Collections.nCopies(ROWS_OF_A_JOURNAL, newest));
-        }
-
-        // A table may also keep each key's first record. A sink may share the records with a topic instead.
-        boolean lacksRecords = IntStream.range(0, stage.feeder.count()).anyMatch(stage.progress::awaitsOutput);
-        return hasReplacedRow || (lacksRecords && hasOneRowPerKey());
-    }
-
     private boolean hasOneRowPerKey() {
-        return mostRowsOfOneKey() <= 1;
+        BitSet rows = output.sinkRows();
+        return rows.stream().map(sink.keys()::numberOf).distinct().count() == rows.cardinality();
     }
 
-    private long mostRowsOfOneKey() {
-        Map<Integer, Long> rowsByKey = output.sinkRows().stream()
-                .boxed()
-                .collect(Collectors.groupingBy(sink.keys()::numberOf, Collectors.counting()));
-        return rowsByKey.values().stream().reduce(0L, Math::max);
-    }
-
-    /**
-     * Returns true if each of several updates replaces its key's row. That rules out a sink that should keep every
-     * record, and has lost most of them.
-     */
+    /** Returns true if each of several updates replaces its key's row. */
     private boolean probe() throws Exception {
         int first = stage.feeder.count();
         int wanted = Math.max(PROBE_RECORDS, Collections.max(templates));

@@ -54,7 +54,8 @@ class CrashTestKeyedTableTest {
 
         try {
             List<String> arguments = new ArrayList<>(List.of("--scenario", scenario.toString()));
-            arguments.addAll(List.of("--input", "in", "--input-value", "{id}", "--keys", "4", "--output-delay", "2s"));
+            arguments.addAll(List.of("--input", "in", "--input-value", "{id}", "--keys", "4", "--keyed-table"));
+            arguments.addAll(List.of("--output-delay", "2s"));
             arguments.addAll(List.of(
                     "--dependency", "api=127.0.0.1:" + server.getAddress().getPort()));
             arguments.addAll(List.of("--output-command", "cat " + rows, "--", "SERVER={api}"));

@@ -69,6 +69,7 @@ class CrashTestUsageTest {
         --output out --dependency db=127.0.0.1:1 -- sh | Cannot reach the dependency db
         --output out --scenario dependencies -- sh | needs a dependency
         --output out --scenario crashpoints -- sh | Did you mean 'crash-points'?
+        --output out --keyed-table -- sh | --keyed-table needs an --output-command
         --output out --keys 0 -- sh | --keys must be between
         --output out --ignore-field time -- sh | Add --compare records
         --output out --max-stall 0s -- sh | must be greater than 0

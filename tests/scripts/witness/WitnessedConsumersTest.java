@@ -1,5 +1,6 @@
 package scripts.witness;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -100,6 +101,7 @@ class WitnessedConsumersTest {
         TestCluster.healthy();
         TestCluster.createTopic("delivered", "--partitions", "3");
         TestCluster.createTopic("reset", "--partitions", "1");
+        TestCluster.createTopic("restored", "--partitions", "1");
 
         Map<String, Object> config = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
@@ -122,6 +124,19 @@ class WitnessedConsumersTest {
         Map<String, Object> verdict = runThroughWitness(Cli.OK, consumer);
 
         assertEquals(List.of("pass", RECORDS, 0), fieldValues(verdict, "verdict", "committed", "deliveredTwice"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 14"})
+    void readsWithoutACommitPassOnlyBesideCheckedWrites(boolean writes, int exitCode) throws Exception {
+        assumeInstalled(List.of("kcat", "-V"));
+        String reads = "kcat -C -b {bootstrap} -e -q -t delivered -c 1";
+        String program = reads + (writes ? " | kcat -P -b {bootstrap} -t restored" : "");
+
+        TestCluster.Run run = TestCluster.run(Witness::run, "--json", "--", "sh", "-c", program);
+
+        assertEquals(exitCode, run.code(), run.toString());
+        assertEquals("reads", TestCluster.ofType(run.events(), "unchecked").getFirst().get("kind"));
     }
 
     @Test

@@ -31,10 +31,15 @@ public record AppCommand(List<String> words) {
             throw new Cli.Exit(Cli.USAGE, "Specify the application's command after '--', as in '-- python3 relay.py'.");
         }
 
-        String program = isShellLine() ? command.get(0).strip().split("\\s")[0] : command.get(0);
+        String program = program();
         if (program.matches("[\\w./+-]+") && Platform.isUnknownProgram(program)) {
             throw new Cli.Exit(Cli.USAGE, "The program '" + program + "' wasn't found. Check its name and your PATH.");
         }
+    }
+
+    String program() {
+        String first = withoutAssignments().getFirst();
+        return isShellLine() ? first.strip().split("\\s")[0] : first;
     }
 
     public boolean mentions(String placeholder) {

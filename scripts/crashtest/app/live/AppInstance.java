@@ -27,7 +27,7 @@ import scripts.lib.core.os.ServerProbe;
 import scripts.lib.core.util.Await;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
-final class AppInstance implements Instance {
+final class AppInstance implements Instance, Guarded {
     private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -46,6 +46,7 @@ final class AppInstance implements Instance {
             AppEnvironment environment,
             AppServices services,
             BooleanSupplier isSinkASecondCluster,
+            ConnectionGuard guard,
             TimeoutShortcut shortcut,
             Consumer<Entry.Instance> changes) {}
 
@@ -84,6 +85,17 @@ final class AppInstance implements Instance {
         state = context.directories.run().resolve("state-" + number).toAbsolutePath();
         log = new LogFile(context.services.openLog("app-" + number + ".log"), context.setup.secrets());
         dumps = new ThreadDumps(log);
+        traffic.beforeFetch = () -> context.guard.beforeFetch(this);
+    }
+
+    @Override
+    public String subject() {
+        return "The application";
+    }
+
+    @Override
+    public Launcher launcher() {
+        return context.setup.launcher();
     }
 
     private String bootstrap() {
@@ -117,7 +129,7 @@ final class AppInstance implements Instance {
         isDying = false;
         isWanted = true;
         try {
-            process = context.setup.launcher().start(launch);
+            process = launcher().start(launch, context.guard.starterFor(this));
         } catch (IOException e) {
             throw new Cli.Exit(Cli.INCOMPLETE, "The application couldn't be started: " + Cli.reason(e) + ".");
         }
@@ -153,11 +165,18 @@ final class AppInstance implements Instance {
         return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
     }
 
-    Optional<Program> program() {
+    @Override
+    public Optional<Program> program() {
         return Optional.ofNullable(process);
     }
 
-    boolean isProxy(InetSocketAddress address) {
+    @Override
+    public boolean isKafkaProxy(InetSocketAddress address) {
+        return isProxy(address) && proxy.listensOn(address.getPort());
+    }
+
+    @Override
+    public boolean isProxy(InetSocketAddress address) {
         return address.getAddress().equals(context.setup.launcher().access().bindAddress())
                 && (proxy.listensOn(address.getPort()) || context.services.hasProxyOn(address.getPort()));
     }

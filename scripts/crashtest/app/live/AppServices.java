@@ -54,7 +54,7 @@ final class AppServices {
      *
      * @param state the state directory of the first instance
      */
-    void start(Path state) throws IOException, InterruptedException {
+    void start(Path state, ConnectionGuard guard) throws IOException, InterruptedException {
         removeLeftOver();
         if (setup.services().setupCommand().isPresent()) {
             runSetup(setup.services().setupCommand().get(), state);
@@ -63,7 +63,8 @@ final class AppServices {
         registry.registerOutputSchema(setup.outputTopics());
         for (Launcher launcher : setup.services().companions()) {
             int number = companions.size() + 1;
-            Companion companion = new Companion(number, launcher, connection, openLog("companion-" + number + ".log"));
+            Companion companion =
+                    new Companion(number, launcher, connection, openLog("companion-" + number + ".log"), guard);
             companions.add(companion);
             companion.start(setup, directories, registry);
         }

@@ -154,6 +154,7 @@ public final class AppSession {
                 environment,
                 services,
                 policy::isSinkASecondCluster,
+                guard,
                 new TimeoutShortcut(admin, connection.clients(), traffic),
                 this::report);
     }
@@ -237,12 +238,12 @@ public final class AppSession {
         AppInstance first = instances.create();
         tasks.run(guard::watch);
         setup.collectSecrets();
-        services.start(first.state);
+        services.start(first.state, guard);
         tasks.run(services::watchCompanions);
         services.awaitServers(app);
         services.startProxies(app.state().calls);
         if (!setup.plan().preloads().isEmpty()) {
-            guard.inspectSettings();
+            guard.beforePreload();
         }
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {

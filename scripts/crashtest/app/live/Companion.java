@@ -37,7 +37,7 @@ import scripts.lib.faults.wire.WireFaults;
  * A program that runs beside the application, and that no fault hits. It has proxies of its own, which change nothing,
  * because a container couldn't reach the own addresses of the cluster and the other servers.
  */
-final class Companion implements TrafficObserver {
+final class Companion implements TrafficObserver, Guarded {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration IDLE_WINDOW = Duration.ofSeconds(1);
 
@@ -60,6 +60,7 @@ final class Companion implements TrafficObserver {
 
     private final int number;
     private final Launcher launcher;
+    private final ConnectionGuard guard;
     private final WitnessProxy proxy;
     private final List<TcpProxy> serverProxies = new CopyOnWriteArrayList<>();
 
@@ -67,7 +68,8 @@ final class Companion implements TrafficObserver {
     private volatile boolean hasJoined;
     private volatile boolean hasFetched;
 
-    Companion(int number, Launcher launcher, Session connection, CapturedLog log) {
+    Companion(int number, Launcher launcher, Session connection, CapturedLog log, ConnectionGuard guard) {
+        this.guard = guard;
         this.number = number;
         this.launcher = launcher;
         this.log = log;
@@ -104,8 +106,8 @@ final class Companion implements TrafficObserver {
         Map<String, String> variables =
                 new AppEnvironment(launcher.command).variables(bootstrap, registryUrl, state, false);
         try {
-            program = Optional.of(
-                    launcher.start(new Launch(placeholders, variables, state, log.original(), directories.cluster())));
+            var launch = new Launch(placeholders, variables, state, log.original(), directories.cluster());
+            program = Optional.of(launcher.start(launch, guard.starterFor(this)));
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
@@ -114,7 +116,18 @@ final class Companion implements TrafficObserver {
         }
     }
 
-    Optional<Program> program() {
+    @Override
+    public String subject() {
+        return "A companion";
+    }
+
+    @Override
+    public Launcher launcher() {
+        return launcher;
+    }
+
+    @Override
+    public Optional<Program> program() {
         return program;
     }
 
@@ -147,7 +160,8 @@ final class Companion implements TrafficObserver {
         return program.map(Program::cpuTime).orElse(Duration.ZERO);
     }
 
-    boolean isProxy(InetSocketAddress address) {
+    @Override
+    public boolean isKafkaProxy(InetSocketAddress address) {
         return address.getAddress().equals(launcher.access().bindAddress()) && proxy.listensOn(address.getPort());
     }
 
@@ -156,6 +170,7 @@ final class Companion implements TrafficObserver {
         if (api == ApiKeys.JOIN_GROUP || api == ApiKeys.CONSUMER_GROUP_HEARTBEAT) {
             hasJoined = true;
         } else if (api == ApiKeys.FETCH || api == ApiKeys.SHARE_FETCH) {
+            guard.beforeFetch(this);
             hasFetched = true;
         } else if (api == ApiKeys.PRODUCE && new ProduceRequestData(body, version).acks() == 0) {
             return WITHOUT_RESPONSE;

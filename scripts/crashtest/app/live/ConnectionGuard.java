@@ -1,7 +1,6 @@
 package scripts.crashtest.app.live;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toSet;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -14,74 +13,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import scripts.crashtest.app.filter.FilteredStart;
 import scripts.crashtest.app.live.ServerPolicy.Access;
 import scripts.crashtest.calls.ServerAddress;
 import scripts.crashtest.history.Entry;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.core.os.TcpSockets;
-import scripts.lib.core.os.TcpSockets.TcpSocket;
 
 /**
- * Watches which servers the application and its companions are configured for, and which they connect to. If the
- * {@link ServerPolicy} doesn't allow one, the guard kills them all, and its methods throw a refusal from then on. This
- * class is thread-safe.
+ * Enforces the {@link ServerPolicy} for the application and its companions. A program gets a {@link ConnectionGate} if
+ * the system can hold its connections. Otherwise, its settings are checked, and it gets a {@link ConnectionWatch}. At a
+ * forbidden server, the guard kills all programs, and its methods throw a refusal from then on. This class is
+ * thread-safe.
  */
 final class ConnectionGuard {
-    /** Without /proc, each poll reads the sockets of all processes. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(TcpSockets.areVisible() ? 20 : 100);
-
-    private static final int POLLS_PER_ORPHAN_SEARCH = 25;
-    private static final Set<Integer> WEB_PORTS = Set.of(80, 443, 3128, 8080, 8081, 8443);
-
     /** The kernel's table may leave a socket out if it changes while it is read. */
-    private static final int READS_PER_INSPECTION = 3;
+    static final int READS_PER_INSPECTION = 3;
 
-    /** One start of a program. Its downloads are tolerated until it can get records. */
-    private static final class Watched {
-        final Program program;
-        Destinations destinations = new Destinations();
-        boolean canGetRecords;
+    /** Without /proc, each poll reads the sockets of all processes. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(TcpSockets.areVisible() ? 25 : 100);
 
-        /** A container's table still lists the downloads that it has finished. */
-        Set<List<InetSocketAddress>> finishedDownloads = Set.of();
-
-        Watched(Program program) {
-            this.program = program;
-        }
-
-        /** Forgets the tolerated destinations, so that those that are still open, or are opened again, count as new. */
-        void expectRecords() {
-            if (!canGetRecords) {
-                canGetRecords = true;
-                destinations = new Destinations();
-                finishedDownloads = program.isolatedSockets().stream()
-                        .filter(TcpSocket::isClosed)
-                        .map(TcpSocket::ends)
-                        .collect(toSet());
-            }
-        }
-    }
+    private static final int POLLS_PER_ORPHAN_SEARCH = 20;
+    private static final Set<Integer> WEB_PORTS = Set.of(80, 443, 3128, 8080, 8081, 8443);
 
     private final ServerPolicy policy;
     private final boolean areConnectionsVisible;
     private final List<AppInstance> instances;
     private final List<Companion> companions;
-    private final Map<Object, Watched> watchedByOwner = new HashMap<>();
+    private final Map<Guarded, ConnectionGate> gates = new ConcurrentHashMap<>();
+    private final Map<Guarded, ConnectionWatch> watches = new HashMap<>();
+    private final Set<Guarded> checkedAtFetch = ConcurrentHashMap.newKeySet();
     private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
-
     private final AppSetup setup;
     private final ShortConnections shortConnections = new ShortConnections(TcpSockets.includingClosed());
 
     /** A forwarder connects to its target only after it has accepted a client, so these get a second look. */
-    private final Set<InetSocketAddress> newLocalServers = new HashSet<>();
+    private final Set<InetSocketAddress> newLocalServers = ConcurrentHashMap.newKeySet();
 
     private final Set<InetSocketAddress> checkedShortServers = new HashSet<>();
-    private final Set<InetSocketAddress> usedServers = new HashSet<>();
-
-    private boolean hasInputBegun;
+    private final Set<InetSocketAddress> usedServers = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasInputBegun;
     private volatile Optional<String> refusedAddress = Optional.empty();
     private volatile Optional<Cli.Exit> refusal = Optional.empty();
 
@@ -92,6 +69,39 @@ final class ConnectionGuard {
         this.instances = instances;
         this.companions = companions;
         areConnectionsVisible = setup.launcher().areConnectionsVisible();
+    }
+
+    /** Returns the way to start the owner's program once more. */
+    ProcessTree.Starter starterFor(Guarded owner) {
+        checkedAtFetch.remove(owner);
+        if (setup.services().allowsUnwatched() || !owner.launcher().canBeFiltered()) {
+            return ProcessTree.Starter.PLAIN;
+        }
+
+        ConnectionGate gate = new ConnectionGate(this, policy, owner);
+        gates.put(owner, gate);
+        return new FilteredStart(gate);
+    }
+
+    private List<Guarded> owners() {
+        return Stream.<Guarded>concat(instances.stream(), companions.stream()).toList();
+    }
+
+    private boolean hasGate(Guarded owner, Predicate<ConnectionGate> condition) {
+        return Optional.ofNullable(gates.get(owner)).filter(condition).isPresent();
+    }
+
+    /** Returns true if some program's connections are found only after they have been made. */
+    boolean needsWatching() {
+        return owners().stream().anyMatch(owner -> !hasGate(owner, ConnectionGate::seesEveryConnection));
+    }
+
+    /** Returns true if a closed connection, which the kernel lists without its process, may be one of the programs'. */
+    boolean mayMissShortConnections() {
+        return owners().stream()
+                .anyMatch(owner -> owner.program().isPresent()
+                        && owner.launcher().sharesHostNetwork()
+                        && !hasGate(owner, ConnectionGate::isInstalled));
     }
 
     /** Runs until it is interrupted, or until the run is refused. */
@@ -106,22 +116,54 @@ final class ConnectionGuard {
         }
     }
 
-    /** Checks the servers in the programs' settings, because a connection to one may be too short for any poll. */
-    synchronized void inspectSettings() {
-        for (Launcher launcher : setup.launchers().toList()) {
-            boolean isApplication = launcher == setup.launcher();
-            String subject = isApplication ? "The application" : "A companion";
+    /** Checks the servers in the programs' settings, unless the kernel asks before each of their connections. */
+    private void inspectSettings(List<? extends Guarded> owners) {
+        for (Guarded owner : owners) {
+            if (hasGate(owner, ConnectionGate::holdsKafkaClient)) {
+                continue;
+            }
+
+            Launcher launcher = owner.launcher();
             Map<InetSocketAddress, String> sources = new LinkedHashMap<>();
             ConfiguredServers.in(launcher.settings(
-                            isApplication, setup.services().registry().isUsed()))
+                            launcher == setup.launcher(),
+                            setup.services().registry().isUsed()))
                     .forEach((server, source) -> policy.findUnnamed(server, launcher.sharesHostNetwork())
                             .ifPresent(address -> sources.putIfAbsent(address, Cli.printable(source))));
             if (!sources.isEmpty()) {
                 String places = sources.values().stream().distinct().collect(joining(" and "));
                 refuse(
-                        subject + " was refused its input, because its settings (" + places + ") lead to ",
+                        owner.subject() + " was refused its input, because its settings (" + places + ") lead to ",
                         sources.keySet());
             }
+        }
+    }
+
+    /** The application's own settings are checked at its first fetch. */
+    synchronized void beforePreload() {
+        inspectSettings(companions);
+    }
+
+    /** The fetch waits meanwhile, so that no record can take the connection of a download. */
+    void beforeFetch(Guarded owner) {
+        boolean hasRecords = hasInputBegun || !setup.plan().preloads().isEmpty();
+        if (hasRecords && !checkedAtFetch.contains(owner)) {
+            try {
+                inspectAtFetch(owner);
+            } catch (Cli.Exit _) {
+                // The program is dead by now, and the threads of the run throw the refusal.
+            }
+        }
+    }
+
+    private synchronized void inspectAtFetch(Guarded owner) {
+        if (!checkedAtFetch.contains(owner)) {
+            expectRecords(owner);
+            look(Program.Search.ORPHANS);
+            if (!hasInputBegun) {
+                inspectSettings(List.of(owner));
+            }
+            checkedAtFetch.add(owner);
         }
     }
 
@@ -129,18 +171,24 @@ final class ConnectionGuard {
     synchronized void inspect() {
         lookThoroughly();
         hasInputBegun = true;
-        instances.forEach(instance -> watched(instance, instance.program()).ifPresent(Watched::expectRecords));
-        companions.forEach(companion -> watched(companion, companion.program()).ifPresent(Watched::expectRecords));
+        owners().forEach(this::expectRecords);
         for (int read = 0; read < READS_PER_INSPECTION; read++) {
             look(Program.Search.ORPHANS);
         }
-        inspectSettings();
+        inspectSettings(owners());
+    }
+
+    private void expectRecords(Guarded owner) {
+        watchOf(owner).ifPresent(ConnectionWatch::expectRecords);
+        Optional.ofNullable(gates.get(owner))
+                .filter(gate -> !gate.canGetRecords())
+                .ifPresent(gate -> requireAllowed(owner, true, gate.expectRecords()));
     }
 
     /** Also checks the orphaned processes, the local ports that were new, and the connections that have closed. */
     synchronized void lookThoroughly() {
         List<InetSocketAddress> localServers = List.copyOf(newLocalServers);
-        newLocalServers.clear();
+        localServers.forEach(newLocalServers::remove);
         look(Program.Search.ORPHANS);
         List<InetSocketAddress> forwarded = localServers.stream()
                 .filter(server -> policy.findForwarder(server).isPresent() && !isHarmless(server))
@@ -148,13 +196,18 @@ final class ConnectionGuard {
         if (!forwarded.isEmpty()) {
             refuse("The application was killed, because it or a companion connected to ", forwarded);
         }
+        if (mayMissShortConnections()) {
+            checkShortConnections();
+        }
+    }
 
+    private void checkShortConnections() {
         List<InetSocketAddress> suspects = new ArrayList<>(
                 shortConnections.poll(TcpSockets.includingClosed(), this::isDownload, usedServers::contains));
-        suspects.removeIf(this::isProxyOfInstance);
+        suspects.removeIf(this::isProxy);
         suspects.stream().filter(checkedShortServers::add).forEach(policy::findForwarder);
         suspects.removeIf(server -> !policy.isRemote(server) || policy.accessTo(server, true) == Access.ALLOWED);
-        if (!suspects.isEmpty() && setup.launchers().anyMatch(Launcher::sharesHostNetwork)) {
+        if (!suspects.isEmpty()) {
             refuse(
                     "The application was killed, because a connection that was too short to show its program went to ",
                     suspects);
@@ -167,18 +220,18 @@ final class ConnectionGuard {
 
     /** A launcher may download again whenever its program is restarted. */
     private boolean isDownload(InetSocketAddress server) {
-        boolean isStarting = watchedByOwner.values().stream().anyMatch(watched -> !watched.canGetRecords);
+        boolean isStarting = watches.values().stream().anyMatch(watch -> !watch.canGetRecords());
         return !hasInputBegun || (isStarting && !MentionedServers.DATABASE_PORTS.contains(server.getPort()));
     }
 
     /** An application that never reads its input may be using a remote broker instead, or may still be downloading. */
     synchronized void inspectStalledStart() {
         for (AppInstance instance : instances) {
-            instance.program().map(Watched::new).ifPresent(watched -> {
-                watched.expectRecords();
-                List<InetSocketAddress> found = poll(watched, Program.Search.ORPHANS, this::isProxyOfInstance);
+            instance.program().map(ConnectionWatch::new).ifPresent(watch -> {
+                watch.expectRecords();
+                List<InetSocketAddress> found = poll(watch, Program.Search.ORPHANS);
                 found.removeIf(address -> WEB_PORTS.contains(address.getPort()));
-                requireAllowed("The application", watched, found);
+                requireAllowed(instance, true, found);
             });
         }
     }
@@ -186,23 +239,22 @@ final class ConnectionGuard {
     /** Checks the connections that are new since the previous look. */
     synchronized void look(Program.Search search) {
         requireNoRefusal();
-
         for (AppInstance instance : instances) {
-            watched(instance, instance.program()).ifPresent(watched -> {
-                if (hasInputBegun && instance.traffic.isReady) {
-                    watched.expectRecords();
-                }
-                List<InetSocketAddress> found = poll(watched, search, this::isProxyOfInstance);
-                found.forEach(
-                        address -> otherAddresses.add(ServerAddress.of(address).toString()));
-                requireAllowed("The application", watched, found);
-            });
+            if (hasInputBegun && instance.traffic.isReady) {
+                expectRecords(instance);
+            }
         }
 
-        for (Companion companion : companions) {
-            watched(companion, companion.program())
-                    .ifPresent(watched ->
-                            requireAllowed("A companion", watched, poll(watched, search, companion::isProxy)));
+        for (Guarded owner : owners()) {
+            Optional<ConnectionWatch> watch = watchOf(owner);
+            if (watch.isPresent()) {
+                List<InetSocketAddress> found = poll(watch.get(), search);
+                found.forEach(server -> onServerUsed(owner, server));
+                requireAllowed(owner, watch.get().canGetRecords(), found);
+            } else if (search == Program.Search.ORPHANS) {
+                // A crash at a precise moment has no time to look for forked processes.
+                owner.program().ifPresent(program -> program.processes(Program.Search.DESCENDANTS));
+            }
         }
     }
 
@@ -212,50 +264,60 @@ final class ConnectionGuard {
         }
     }
 
-    private Optional<Watched> watched(Object owner, Optional<Program> program) {
-        return program.map(current -> watchedByOwner.compute(
-                owner, (unused, known) -> known != null && known.program == current ? known : new Watched(current)));
+    /** Returns nothing while the owner's gate is enough. */
+    private Optional<ConnectionWatch> watchOf(Guarded owner) {
+        return owner.program()
+                .filter(_ -> !hasGate(owner, ConnectionGate::seesEveryConnection))
+                .map(current -> watches.compute(
+                        owner,
+                        (_, known) -> known != null && known.program == current ? known : newWatch(owner, current)));
     }
 
-    private boolean isProxyOfInstance(InetSocketAddress address) {
-        return instances.stream().anyMatch(instance -> instance.isProxy(address));
+    private ConnectionWatch newWatch(Guarded owner, Program program) {
+        ConnectionWatch watch = new ConnectionWatch(program);
+        if (hasGate(owner, ConnectionGate::canGetRecords)) {
+            watch.expectRecords();
+        }
+        return watch;
     }
 
-    private List<InetSocketAddress> poll(Watched watched, Program.Search wanted, Predicate<InetSocketAddress> isProxy) {
-        // A launcher may start the actual program at any moment.
-        Program.Search search =
-                wanted == Program.Search.KNOWN && !watched.canGetRecords ? Program.Search.DESCENDANTS : wanted;
+    boolean isProxy(InetSocketAddress address) {
+        return owners().stream().anyMatch(owner -> owner.isProxy(address));
+    }
 
-        List<InetSocketAddress> found = new ArrayList<>();
-        if (search == Program.Search.ORPHANS || watched.destinations.mayHaveNew()) {
-            found.addAll(watched.destinations.pollNew(() -> watched.program.processes(search)));
-        }
-        if (search != Program.Search.KNOWN) {
-            found.addAll(watched.destinations.pollNewOutside(watched.program.isolatedSockets().stream()
-                    .filter(socket -> !watched.finishedDownloads.contains(socket.ends()))
-                    .toList()));
-        }
-        found.removeIf(isProxy.or(policy::isOwnBroker));
-
-        usedServers.addAll(found);
-        for (InetSocketAddress server : found) {
-            if (policy.findForwarder(server).isEmpty() && !policy.isRemote(server)) {
-                newLocalServers.add(server);
-            }
-        }
+    private List<InetSocketAddress> poll(ConnectionWatch watch, Program.Search search) {
+        List<InetSocketAddress> found = watch.pollNew(search);
+        found.removeIf(address -> isProxy(address) || policy.isOwnBroker(address));
+        found.forEach(this::checkForForwarder);
         return found;
     }
 
-    private void requireAllowed(String subject, Watched watched, List<InetSocketAddress> found) {
-        boolean usesOwnCluster = !found.isEmpty() && instances.stream().anyMatch(AppInstance::usesProxy);
+    void checkForForwarder(InetSocketAddress server) {
+        if (policy.findForwarder(server).isEmpty() && !policy.isRemote(server)) {
+            newLocalServers.add(server);
+        }
+    }
+
+    void onServerUsed(Guarded owner, InetSocketAddress server) {
+        usedServers.add(server);
+        if (owner instanceof AppInstance) {
+            otherAddresses.add(ServerAddress.of(server).toString());
+        }
+    }
+
+    Access accessTo(InetSocketAddress server) {
+        return policy.accessTo(server, instances.stream().anyMatch(AppInstance::usesProxy));
+    }
+
+    private void requireAllowed(Guarded owner, boolean canGetRecords, List<InetSocketAddress> found) {
         List<InetSocketAddress> refused = found.stream()
                 .filter(address -> {
-                    Access access = policy.accessTo(address, usesOwnCluster);
-                    return access == Access.FORBIDDEN || (access == Access.ONLY_AT_START && watched.canGetRecords);
+                    Access access = accessTo(address);
+                    return access == Access.FORBIDDEN || (access == Access.ONLY_AT_START && canGetRecords);
                 })
                 .toList();
         if (!refused.isEmpty()) {
-            refuse(subject + " was killed, because it connected to ", refused);
+            refuse(owner.subject() + " was killed, because it connected to ", refused);
         }
     }
 
@@ -283,6 +345,19 @@ final class ConnectionGuard {
                         + " If the connection is intended, add " + options + ".");
 
         refusedAddress = Optional.of(addresses.get(0));
+        killAll(exit);
+    }
+
+    synchronized void refuseUnwatched(Guarded owner, ProcessHandle process) {
+        requireNoRefusal();
+        killAll(new Cli.Exit(
+                Cli.REFUSED,
+                owner.subject() + " was killed, because crash-test can't see where its process " + process.pid()
+                        + " connects. A 32-bit or protected program hides that. Check that it uses only test servers,"
+                        + " and add --allow-unwatched."));
+    }
+
+    private void killAll(Cli.Exit exit) {
         refusal = Optional.of(exit);
         instances.forEach(AppInstance::killForGood);
         companions.forEach(Companion::killForGood);

@@ -4,7 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,22 +26,12 @@ final class Destinations {
     private Set<String> previousInodes = Set.of();
     private int pollsSinceChange;
 
-    /** The system's count of connections just before the latest poll that saw every socket's destination. */
-    private OptionalLong checkedConnects = OptionalLong.empty();
-
-    /** Returns false if no process on this machine has tried to connect anywhere since the latest complete poll. */
-    boolean mayHaveNew() {
-        return checkedConnects.isEmpty() || !checkedConnects.equals(TcpSockets.countConnects());
-    }
-
     /** Returns the addresses that no earlier call has returned, except for those of the processes themselves. */
     List<InetSocketAddress> pollNew(Supplier<Collection<ProcessHandle>> processes) {
         if (!TcpSockets.areVisible()) {
             return selectNew(socketsOf(processes.get(), OwnedSockets.list()));
         }
 
-        OptionalLong connects = TcpSockets.countConnects();
-        checkedConnects = OptionalLong.empty();
         Set<String> inodes = new HashSet<>();
         processes.get().forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
         pollsSinceChange = previousInodes.containsAll(inodes) ? pollsSinceChange + 1 : 0;
@@ -53,10 +42,6 @@ final class Destinations {
         boolean isSettled = settledInodes.containsAll(inodes);
         if (!isSettled && pollsSinceChange > POLLS_AFTER_CHANGE && pollsSinceChange % POLLS_PER_FULL_READ != 0) {
             return List.of();
-        }
-        // A table that changes while it is read may leave a socket out, so one read isn't enough.
-        if (isSettled || pollsSinceChange >= POLLS_AFTER_CHANGE) {
-            checkedConnects = connects;
         }
         if (isSettled) {
             return List.of();
@@ -85,10 +70,14 @@ final class Destinations {
                 .toList();
     }
 
-    static Stream<InetSocketAddress> listenersOf(Program program) {
+    static List<TcpSockets.TcpSocket> socketsOf(Program program) {
         Set<String> inodes = new HashSet<>();
         program.processes(Program.Search.ORPHANS).forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
-        return Stream.concat(TcpSockets.find(inodes).stream(), program.isolatedSockets().stream())
+        return TcpSockets.find(inodes);
+    }
+
+    static Stream<InetSocketAddress> listenersOf(Program program) {
+        return Stream.concat(socketsOf(program).stream(), program.isolatedSockets().stream())
                 .filter(TcpSockets.TcpSocket::isListening)
                 .map(TcpSockets.TcpSocket::local);
     }

@@ -16,7 +16,8 @@ import scripts.lib.core.os.TcpSockets;
 import scripts.lib.core.util.Await;
 
 /**
- * Lets the input begin with a single record, because an application may connect to a server only once it has one.
+ * Lets the input begin with a single record, unless a filter holds all connections. An application may connect to a
+ * server only once it has a record.
  *
  * <p>A connection for one record can be too short for the {@link ConnectionGuard}. The kernel still lists it after it
  * has closed, but without its process. Such a connection counts as the application's if it follows a record, and no
@@ -92,6 +93,11 @@ final class FirstRecords {
 
     private void sendFirst(Runnable send) throws InterruptedException {
         guard.inspect();
+        if (!guard.needsWatching()) {
+            send.run();
+            return;
+        }
+
         Set<InetSocketAddress> usedBefore = pollClosed();
         suspects = watchReactionTo(send);
         if (!suspects.isEmpty()) {
@@ -135,7 +141,7 @@ final class FirstRecords {
     private Set<InetSocketAddress> pollClosed() {
         Set<InetSocketAddress> servers = new HashSet<>();
         for (TcpSockets.TcpSocket socket : TcpSockets.includingClosed()) {
-            if (socket.isClosed() && knownConnections.add(socket.ends())) {
+            if (socket.isClosed() && knownConnections.add(socket.ends()) && guard.mayMissShortConnections()) {
                 servers.add(socket.remote());
             }
         }

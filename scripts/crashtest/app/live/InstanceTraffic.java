@@ -73,6 +73,9 @@ final class InstanceTraffic implements TrafficObserver {
     /** Whether the current process reads the input, waits for it, is a member of a group, or has opened its port. */
     volatile boolean isReady;
 
+    /** The fetch waits until this has returned. */
+    volatile Runnable beforeFetch = () -> {};
+
     volatile boolean hasFetchedInput;
 
     /** The time of the latest request of the input's consumer. Kafka Connect's own clients don't count. */
@@ -234,6 +237,7 @@ final class InstanceTraffic implements TrafficObserver {
     }
 
     private void onFetched(Client client, TopicPartition partition) {
+        beforeFetch.run();
         if (app.fetchedPartitions.add(partition) && !inputTopics.contains(partition.topic())) {
             context.output().addReadTopic(partition.topic());
         }

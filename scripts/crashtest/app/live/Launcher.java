@@ -1,5 +1,6 @@
 package scripts.crashtest.app.live;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import scripts.crashtest.app.Launch;
 import scripts.crashtest.app.config.ActiveSettings;
 import scripts.crashtest.app.config.Setting;
@@ -22,6 +25,8 @@ import scripts.lib.core.os.Program;
 
 /** Starts a user's command, as processes or as a container. */
 public final class Launcher {
+    private static final Pattern PRIVILEGED = Pattern.compile("(.*/)?(sudo|su|doas|(podman|docker)(-compose)?)");
+    private static final String SNAPS = "/snap/bin";
 
     public final AppCommand command;
     public final Optional<ContainerLauncher> container;
@@ -86,7 +91,21 @@ public final class Launcher {
         new ProgramSecrets(secrets).collectSettings(valuesByName);
     }
 
-    Program start(Launch launch) throws IOException {
+    /** The filter keeps a process from gaining privileges, which some launchers need. */
+    boolean canBeFiltered() {
+        return container.isEmpty() && !PRIVILEGED.matcher(command.program()).matches() && !isSnap();
+    }
+
+    private boolean isSnap() {
+        return command.program().startsWith(SNAPS + "/")
+                || Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                        .filter(directory -> new File(directory, command.program()).canExecute())
+                        .findFirst()
+                        .filter(SNAPS::equals)
+                        .isPresent();
+    }
+
+    Program start(Launch launch, ProcessTree.Starter starter) throws IOException {
         Files.createDirectories(launch.state());
         if (container.isPresent()) {
             return container
@@ -102,7 +121,8 @@ public final class Launcher {
                 command.toProcess(launch.placeholders(), launch.variables())
                         .redirectErrorStream(true)
                         .redirectOutput(
-                                ProcessBuilder.Redirect.appendTo(launch.log().toFile())));
+                                ProcessBuilder.Redirect.appendTo(launch.log().toFile())),
+                starter);
     }
 
     /** Removes whatever an earlier run has left, if that run got SIGKILL. */

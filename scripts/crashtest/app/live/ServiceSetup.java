@@ -16,7 +16,8 @@ public record ServiceSetup(
         List<ServerAddress> allowedAddresses,
         Optional<String> setupCommand,
         List<Launcher> companions,
-        RegistrySetup registry) {
+        RegistrySetup registry,
+        boolean allowsUnwatched) {
     public RunPlan.Servers toServers() {
         return new RunPlan.Servers(
                 dependencies.stream().map(DeclaredDependency::name).toList(),

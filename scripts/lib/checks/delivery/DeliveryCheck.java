@@ -85,7 +85,10 @@ public final class DeliveryCheck {
                     "No client sent a record and no group committed an offset, so there is nothing to check.");
         }
         if (verdicts.stream().noneMatch(verdict -> verdict.outcome().interrupted())) {
-            UncheckedTraffic.verdict(consumers, topics).map(context::conclude).ifPresent(verdicts::add);
+            // A consumer that never commits promises nothing, so the checked writes decide.
+            UncheckedTraffic.verdict(consumers, topic -> written.isEmpty() && topics.includes(topic))
+                    .map(context::conclude)
+                    .ifPresent(verdicts::add);
         }
         return verdicts;
     }
@@ -97,7 +100,7 @@ public final class DeliveryCheck {
      */
     public static Optional<ConsumerVerdict> checkCoverage(CheckContext context, List<File> ledgers, String topic)
             throws IOException {
-        return UncheckedTraffic.verdict(ConsumerLedger.read(ledgers), new TopicFilter(Set.of(topic)))
+        return UncheckedTraffic.verdict(ConsumerLedger.read(ledgers), topic::equals)
                 .map(context::conclude);
     }
 

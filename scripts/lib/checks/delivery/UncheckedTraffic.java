@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.checks.verdict.Verdict;
@@ -32,10 +33,14 @@ public record UncheckedTraffic(String kind, String subject) {
         return messages.text("unchecked." + kind, Cli.printable(subject));
     }
 
-    /** Returns an inconclusive verdict without a group or a topic, if this traffic could hide a loss. */
-    static Optional<ConsumerVerdict> verdict(ConsumerLedger ledger, TopicFilter topics) {
+    /**
+     * Returns an inconclusive verdict without a group or a topic, if this traffic could hide a loss.
+     *
+     * @param needsCommit accepts the topics whose reads are what the user wants to have checked
+     */
+    static Optional<ConsumerVerdict> verdict(ConsumerLedger ledger, Predicate<String> needsCommit) {
         List<String> reasons = find(ledger).stream()
-                .filter(traffic -> traffic.preventsPass(topics))
+                .filter(traffic -> traffic.preventsPass(needsCommit))
                 .map(UncheckedTraffic::toClause)
                 .toList();
         if (reasons.isEmpty()) {
@@ -48,10 +53,10 @@ public record UncheckedTraffic(String kind, String subject) {
     }
 
     /** The input and the output of a relay are each checked. Only its author knows how they should be related. */
-    private boolean preventsPass(TopicFilter topics) {
+    private boolean preventsPass(Predicate<String> needsCommit) {
         return switch (kind) {
             case "input-and-output" -> false;
-            case "reads" -> topics.includes(subject);
+            case "reads" -> needsCommit.test(subject);
             default -> true;
         };
     }

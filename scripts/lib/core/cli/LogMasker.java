@@ -64,16 +64,17 @@ public final class LogMasker {
 
         // The user's patterns can be slow, so they see only the lines that would change.
         String masked = secrets.hide(line);
-        return masked.equals(line) || idPatterns.isEmpty()
-                ? masked
-                : secrets.hide("", line, SecretValue.Reach.IN_FOREIGN_TEXT, namesIn(line));
+        return LoggedPasswords.mask(
+                masked.equals(line) || idPatterns.isEmpty()
+                        ? masked
+                        : secrets.hide("", line, SecretValue.Reach.IN_FOREIGN_TEXT, namesIn(line)));
     }
 
     /** A cut is safe if the text after it is masked in the same way without the text before it. */
     private String takePiece() {
-        String masked = secrets.hide(held.toString());
+        String masked = LoggedPasswords.mask(secrets.hide(held.toString()));
         for (int cut = held.length() - OVERLAP_CHARS; ; cut++) {
-            String maskedRest = secrets.hide(held.substring(cut));
+            String maskedRest = LoggedPasswords.mask(secrets.hide(held.substring(cut)));
             if (masked.endsWith(maskedRest)) {
                 held.delete(0, cut);
                 return masked.substring(0, masked.length() - maskedRest.length());

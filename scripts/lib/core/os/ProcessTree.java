@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.util.Await;
 
@@ -28,9 +29,20 @@ public final class ProcessTree implements Program {
     private final Process root;
     private final Set<ProcessHandle> members = new CopyOnWriteArraySet<>();
 
+    public interface Starter {
+        Starter PLAIN = (builder, _) -> builder.start();
+
+        /** @param onMember takes the processes that belong to the tree, even if they have dropped its mark */
+        Process start(ProcessBuilder builder, Consumer<ProcessHandle> onMember) throws IOException;
+    }
+
     public ProcessTree(ProcessBuilder builder) throws IOException {
+        this(builder, Starter.PLAIN);
+    }
+
+    private ProcessTree(ProcessBuilder builder, Starter starter) throws IOException {
         builder.environment().put(MARK_VARIABLE, mark);
-        root = builder.start();
+        root = starter.start(builder, members::add);
         members.add(root.toHandle());
         LivePrograms.add(this);
     }
@@ -41,8 +53,12 @@ public final class ProcessTree implements Program {
      * @param owner a directory that only one run at a time can have
      */
     public static ProcessTree ownedBy(Path owner, ProcessBuilder builder) throws IOException {
+        return ownedBy(owner, builder, Starter.PLAIN);
+    }
+
+    public static ProcessTree ownedBy(Path owner, ProcessBuilder builder, Starter starter) throws IOException {
         builder.environment().put(OWNER_VARIABLE, LivePrograms.markOf(owner));
-        return new ProcessTree(builder.redirectInput(OperatingSystem.NULL_DEVICE));
+        return new ProcessTree(builder.redirectInput(OperatingSystem.NULL_DEVICE), starter);
     }
 
     /** Kills the processes of an earlier run that got SIGKILL. The caller must have reserved the directory. */

@@ -21,7 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -79,23 +78,6 @@ public final class TcpSockets {
     /** Returns false on macOS and Windows. */
     public static boolean areVisible() {
         return Files.isReadable(OWN_NETWORK.resolve(TABLES.get(0)));
-    }
-
-    /**
-     * Returns how many TCP connections have been attempted in this network namespace. This is much faster than {@link
-     * #inodesOf}. The result is empty if the system doesn't count them.
-     */
-    public static OptionalLong countConnects() {
-        try {
-            List<List<String>> rows = Files.readAllLines(OWN_NETWORK.resolve("snmp"), ISO_8859_1).stream()
-                    .filter(line -> line.startsWith("Tcp: "))
-                    .map(line -> List.of(line.split(" ", -1)))
-                    .toList();
-            long count = Long.parseLong(rows.get(1).get(rows.get(0).indexOf("ActiveOpens")));
-            return count > 0 ? OptionalLong.of(count) : OptionalLong.empty();
-        } catch (IOException | IndexOutOfBoundsException | NumberFormatException unavailable) {
-            return OptionalLong.empty();
-        }
     }
 
     /** Returns the inodes of a process's sockets of all kinds. This is much faster than {@link #find}. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class ArgumentFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crash-test.args", "crash-test.args.before-1"})
     void theFileOfAnEarlierRunKeepsItsMeaning(String name) throws IOException {
+        Files.createFile(directory.resolve("history.jsonl"));
         Path file = Files.writeString(directory.resolve(name), """
             # Each key is an ID, as text. For a binary key, use {id.int} or:
             # --input-key 'it\\'s'
@@ -100,6 +102,19 @@ class ArgumentFilesTest {
                         "`c`",
                         "C:\\new"),
                 expand("@" + file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatAUserWroteOrEditedIsNeverReadByTheEarlierRules(boolean isInRunDirectory) throws IOException {
+        if (isInRunDirectory) {
+            Files.setLastModifiedTime(Files.createFile(directory.resolve("history.jsonl")), FileTime.fromMillis(1_000));
+        }
+        Path file = Files.writeString(directory.resolve("crash-test.args"), "--input-value '\"27\\\" monitor\"'");
+
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> expand("@" + file));
+
+        assertTrue(refusal.getMessage().contains("a backslash in single quotes"), refusal.getMessage());
     }
 
     @Test

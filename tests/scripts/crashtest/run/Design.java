@@ -118,6 +118,7 @@ final class Design {
     boolean printsOnlyNewestRow;
     boolean storesOnlyBeforeFaults;
 
+    boolean isDeclaredKeyed;
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;
@@ -156,6 +157,7 @@ final class Design {
         design.input = input;
         design.keys = Optional.of(keys);
         design.isSink = true;
+        design.isDeclaredKeyed = true;
         design.upsert = Optional.of(upsert);
         return design;
     }
@@ -188,6 +190,7 @@ final class Design {
                         isFaultless,
                         false),
                 new InputPlan(input, List.of(topic), Optional.empty(), List.of()),
+                isDeclaredKeyed && keys.isPresent() && compare == Compare.IDS && !isCompareChosen,
                 instances,
                 new RunPlan.Limits(
                         Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay, failsFast),

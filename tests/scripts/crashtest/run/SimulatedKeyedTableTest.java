@@ -152,6 +152,7 @@ class SimulatedKeyedTableTest {
     void theKeysDoNotMakeAJournalSeemSlow(int keys) throws Exception {
         Design design = Design.ofKeyedTable(keys, LAST_WRITE_WINS);
         design.upsert = Optional.empty();
+        design.isDeclaredKeyed = false;
 
         Simulation run = Simulation.of(design, "crash app");
 

@@ -2,6 +2,7 @@ package scripts.crashtest.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -129,6 +130,19 @@ class SimulatedTableSurveyTest {
         design.storesOnlyBeforeFaults = true;
 
         assertVerdict("fail", design, "crash app");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 12})
+    void aSinkThatOverwritesItsRowsPassesOnlyIfThatWasDeclared(int keys) throws Exception {
+        Design undeclared = table(TableShape.PLAIN, keys, 1);
+        undeclared.isDeclaredKeyed = false;
+
+        Event result = Simulation.of(undeclared, "crash app").verdict();
+
+        assertNotEquals("pass", result.text("verdict"));
+        assertContains("add --keyed-table", result.fields());
+        assertVerdict("pass", table(TableShape.PLAIN, keys, 1), "crash app");
     }
 
     @Test

@@ -54,7 +54,7 @@ class AppServicesTest {
                 default -> InvocationHandler.invokeDefault(proxy, method, arguments);
             };
 
-            session.services.start(directory.resolve("state"));
+            session.services.start(directory.resolve("state"), session.guard);
             session.services.awaitServers((RunningApp)
                     Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RunningApp.class}, handler));
         } finally {

@@ -23,7 +23,10 @@ import scripts.lib.core.os.Program;
 import scripts.lib.core.os.TcpSockets;
 import support.TestCluster;
 
-/** A second loopback address stands in for another machine, and a shell script for the application. */
+/**
+ * Tests the guard without Linux's filter. A second loopback address stands in for another machine, and a shell script
+ * for the application.
+ */
 class ConnectionGuardTest {
     private static final String FAR = "127.0.0.2";
     private static final int RECORDS = 10;
@@ -64,10 +67,10 @@ class ConnectionGuardTest {
             %s
             await end
             """.formatted(FAR, server.getLocalPort(), script));
-        session = new OfflineSession(directory, List.of("bash", file.toString()), options);
-        ServerPolicy policy = session.newPolicy(host -> !host.getHostAddress().equals(FAR));
-        guard = new ConnectionGuard(session.setup, policy, List.of(session.instance), List.of());
-        input = new FirstRecords(guard, policy, () -> 0);
+        session = new OfflineSession(
+                directory, List.of("bash", file.toString()), TestCluster.with(options, "--allow-unwatched"));
+        guard = session.guard;
+        input = new FirstRecords(guard, session.policy, () -> 0);
         session.instance.start();
         await("started");
     }

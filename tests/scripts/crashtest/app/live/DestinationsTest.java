@@ -74,9 +74,7 @@ class DestinationsTest {
     private List<Integer> pollPorts(Process client) {
         List<Integer> ports = new ArrayList<>();
         for (int poll = 0; poll < POLLS; poll++) {
-            if (destinations.mayHaveNew()) {
-                destinations.pollNew(() -> List.of(client.toHandle())).forEach(address -> ports.add(address.getPort()));
-            }
+            destinations.pollNew(() -> List.of(client.toHandle())).forEach(address -> ports.add(address.getPort()));
         }
         return ports;
     }

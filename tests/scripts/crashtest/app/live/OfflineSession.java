@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsResult;
@@ -37,6 +38,9 @@ import support.TestCluster;
 
 /** The parts of a session that work without a cluster. A test supplies the application's requests and its log. */
 final class OfflineSession {
+    /** These loopback addresses stand in for other machines. */
+    static final List<String> FAR_HOSTS = List.of("127.0.0.2", "0:0:0:0:0:0:0:1");
+
     final AppSetup setup;
     final AppTraffic traffic = new AppTraffic();
     final TopicRequests topics = new TopicRequests(adminWithoutTopics());
@@ -44,6 +48,8 @@ final class OfflineSession {
     final AppServices services;
     final AppInstance instance;
     final OutputRecorder output;
+    final ServerPolicy policy;
+    final ConnectionGuard guard;
     private final Cli.Common connection = Connection.of("crash-test", TestCluster.quiet(), event -> {});
     private final AppDirectories directories;
     private final HistoryFile history;
@@ -78,9 +84,13 @@ final class OfflineSession {
         Upstream upstream = new Upstream(Endpoint.parse(connection.options.bootstrapServer), connection.client());
         WitnessProxy proxy = new WitnessProxy(setup.launcher().access(), 0, upstream, observer, faults);
         AppEnvironment environment = new AppEnvironment(setup.launcher().command);
-        var context =
-                new AppInstance.Context(setup, directories, environment, services, () -> false, null, history::accept);
+        List<AppInstance> instances = new CopyOnWriteArrayList<>();
+        policy = newPolicy(host -> !FAR_HOSTS.contains(host.getHostAddress()));
+        guard = new ConnectionGuard(setup, policy, instances, services.companions);
+        var context = new AppInstance.Context(
+                setup, directories, environment, services, () -> false, guard, null, history::accept);
         instance = new AppInstance(1, context, observer, proxy);
+        instances.add(instance);
     }
 
     private static CrashTestOptions parse(List<String> program, String... arguments) throws Exception {

@@ -46,7 +46,7 @@ class UserCommandsTest {
         assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
 
         assertIncomplete(message + ".*no such table", () -> {
-            session.services.start(session.instance.state);
+            session.services.start(session.instance.state, session.guard);
             session.services.watchCompanions();
         });
         session.services.close();
@@ -68,7 +68,7 @@ class UserCommandsTest {
                 "--output-command",
                 print + "; echo got $TOKEN >&2");
 
-        session.services.start(session.instance.state);
+        session.services.start(session.instance.state, session.guard);
         session.instance.start();
         session.newSink().read(List.of(session.instance));
 

@@ -203,7 +203,7 @@ class ProgramWritesTest extends CheckerFixture {
     }
 
     private List<String> coverageDoubts(TopicFilter topics, String... lines) throws Exception {
-        return UncheckedTraffic.verdict(ConsumerLedger.read(List.of(ledger(lines))), topics).stream()
+        return UncheckedTraffic.verdict(ConsumerLedger.read(List.of(ledger(lines))), topics::includes).stream()
                 .filter(verdict -> verdict.exitCode() == Cli.INCOMPLETE)
                 .flatMap(verdict -> verdict.incomplete().stream())
                 .toList();

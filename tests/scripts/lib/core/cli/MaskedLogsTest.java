@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.Lab;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -80,6 +81,26 @@ class MaskedLogsTest {
 
         assertEquals(List.of("log"), List.of(directory.toFile().list()));
         assertEquals("first " + TOKEN + "\nsecond " + TOKEN + "\n", Files.readString(log.original()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        Connecting to postgresql://shop:Tr7@kq/Z@db:5432/shop | Connecting to postgresql://shop:***@db:5432/shop
+        redis://:Tr7kq@db                                     | redis://:***@db
+        DB_PASSWORD=Tr7;kq&Z                                  | DB_PASSWORD=***
+        {"user": "shop", "password": "Tr7 \\"kq", "port": 1}   | {"user": "shop", "password": "***", "port": 1}
+        {'passwd': b'Tr7 kq'}                                 | {'passwd': b'***'}
+        Server=db;Pwd=Tr7kq                                   | Server=db;Pwd=***
+        password: Tr7kq is set                                | password: *** is set
+        ssl.key.password = null                               | ssl.key.password = null
+        PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b       | PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b
+        """)
+    void aPasswordThatNoOptionRevealedIsMaskedInItsPlace(String line, String expected) throws Exception {
+        CapturedLog log = openWithToken();
+
+        print(log, line + "\n");
+
+        awaitCopy(log, expected + "\n");
     }
 
     @Test

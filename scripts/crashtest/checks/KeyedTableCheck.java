@@ -53,7 +53,7 @@ public record KeyedTableCheck(History history, InputKeys keys) {
         findings.add(new Finding.Field("staleRows", table.wrong.size()));
         if (table.wrong.isEmpty()) {
             findings.add(new Finding.Caveat(
-                    "The sink keeps one row for each key. If it must keep every record, add --compare ids."));
+                    "The sink keeps one row for each key. If it must keep every record, omit --keyed-table."));
             return findings;
         }
 

@@ -197,8 +197,9 @@ public final class OrderCheck {
                 && sequences.values().stream().noneMatch(sequence -> sequence.records > 1)) {
             findings.add(
                     new Finding.Doubt("The order couldn't be checked, because no key has two output records with an ID."
+                            + " Use fewer keys."
                             + (history.header.sink()
-                                    ? " If the sink keeps one row for each key, leave out --compare."
+                                    ? " If the sink keeps one row for each key, add --keyed-table."
                                     : "")));
         }
     }

@@ -1,11 +1,15 @@
 package scripts.crashtest.options;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import scripts.lib.core.cli.ShellWords;
 
 /**
@@ -53,8 +57,17 @@ final class EarlierArgumentFile {
     private static boolean isStored(Path file) {
         File history = file.resolveSibling("history.jsonl").toFile();
         return STORED_NAME.matcher(file.getFileName().toString()).matches()
-                && history.isFile()
+                && isOfEarlierRelease(history)
                 && file.toFile().lastModified() <= history.lastModified() + MAX_STORING_TIME.toMillis();
+    }
+
+    /** The header of a history has had the field "unattended" since 0.9.0. */
+    private static boolean isOfEarlierRelease(File history) {
+        try (Stream<String> lines = Files.lines(history.toPath())) {
+            return lines.limit(1).anyMatch(header -> !header.contains("\"unattended\""));
+        } catch (IOException | UncheckedIOException _) {
+            return false;
+        }
     }
 
     private static String requote(MatchResult token) {

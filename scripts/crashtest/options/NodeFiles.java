@@ -33,6 +33,13 @@ public final class NodeFiles {
     @Option(names = "--slo", hidden = true, description = "Not supported. Use --max-stall.")
     private String objectives;
 
+    @Option(
+            names = {"--producer-config", "--consumer-config"},
+            paramLabel = "FILE",
+            hidden = true,
+            description = "Not supported. The application has its own settings.")
+    private List<Path> clientPaths = List.of();
+
     private ShippedFile broker = ShippedFile.NONE;
     private ShippedFile controller = ShippedFile.NONE;
 
@@ -40,6 +47,10 @@ public final class NodeFiles {
         Cli.require(
                 objectives == null,
                 "crash-test has no --slo. To limit the stall, use --max-stall, such as --max-stall 10s.");
+        Cli.require(
+                clientPaths.isEmpty(),
+                "The application reads its own client settings. To test a properties file instead, run './jbang lab"
+                        + " --scenario failover'.");
     }
 
     public boolean hasAny() {

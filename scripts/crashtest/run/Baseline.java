@@ -186,7 +186,7 @@ final class Baseline {
                     + " if that is an output, or --compare records if the application filters records.";
         }
         if (!isAllMissing) {
-            boolean mayBeKeyed = plan.header().sink() && plan.header().keys().isPresent();
+            boolean mayBeKeyed = plan.header().sink() && plan.header().keys().isPresent() && !plan.isKeyedTable();
             return (mayBeKeyed ? "If the sink is meant to keep one row for each key, add --keyed-table. " : "")
                     + "If the application filters records, add --compare records.";
         }

@@ -64,6 +64,7 @@ final class TableSurvey {
             storesRepetitions(List.of(0));
         }
         if (output.sinkRows().isEmpty()) {
+            // The baseline then explains why no ID was found.
             return Optional.empty();
         }
 

@@ -49,6 +49,7 @@ class CrashTestUsageTest {
         -- sh | Specify where the application writes
         --output in -- sh | appears twice
             --output out --create-topic out -- sh | appears twice
+        --output out --producer-config p.properties -- sh | reads its own client settings
         --output out --slo stall=10s -- sh | --max-stall
         --output out --broker-config missing.properties -- sh | missing.properties
         --output out --seed 1 -- sh | Add --explore

@@ -1,6 +1,5 @@
 package scripts.witness;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.Witness;
 import scripts.lib.core.cli.Cli;
@@ -136,7 +136,9 @@ class WitnessedConsumersTest {
         TestCluster.Run run = TestCluster.run(Witness::run, "--json", "--", "sh", "-c", program);
 
         assertEquals(exitCode, run.code(), run.toString());
-        assertEquals("reads", TestCluster.ofType(run.events(), "unchecked").getFirst().get("kind"));
+        assertEquals(
+                "reads",
+                TestCluster.ofType(run.events(), "unchecked").getFirst().get("kind"));
     }
 
     @Test

@@ -140,6 +140,7 @@ final class AppInstance implements Instance, Guarded {
     void probePort(HttpInput input) {
         Program probed = process;
         if (probed != null && !traffic.isReady && ServerProbe.isServed(input.address(number))) {
+            context.guard.beforeFetch(this);
             synchronized (this) {
                 if (process == probed) {
                     traffic.onResume();
@@ -168,6 +169,11 @@ final class AppInstance implements Instance, Guarded {
     @Override
     public Optional<Program> program() {
         return Optional.ofNullable(process);
+    }
+
+    @Override
+    public boolean hasKafkaConnection() {
+        return proxy.hasConnectedClients();
     }
 
     @Override

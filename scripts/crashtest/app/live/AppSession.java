@@ -243,7 +243,7 @@ public final class AppSession {
         services.awaitServers(app);
         services.startProxies(app.state().calls);
         if (!setup.plan().preloads().isEmpty()) {
-            guard.beforePreload();
+            guard.inspectSettings();
         }
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {

@@ -161,6 +161,11 @@ final class Companion implements TrafficObserver, Guarded {
     }
 
     @Override
+    public boolean hasKafkaConnection() {
+        return proxy.hasConnectedClients();
+    }
+
+    @Override
     public boolean isKafkaProxy(InetSocketAddress address) {
         return address.getAddress().equals(launcher.access().bindAddress()) && proxy.listensOn(address.getPort());
     }

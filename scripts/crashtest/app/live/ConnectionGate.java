@@ -23,10 +23,10 @@ final class ConnectionGate implements ConnectJudge {
     private final ServerPolicy policy;
     private final Guarded owner;
     private final Set<InetSocketAddress> allowed = ConcurrentHashMap.newKeySet();
+    private final Set<InetSocketAddress> ownServers = ConcurrentHashMap.newKeySet();
     private final Set<InetSocketAddress> downloads = ConcurrentHashMap.newKeySet();
     private volatile boolean isInstalled;
     private volatile boolean hasHiddenProcess;
-    private volatile boolean hasUsedProxy;
     private volatile boolean canGetRecords;
 
     ConnectionGate(ConnectionGuard guard, ServerPolicy policy, Guarded owner) {
@@ -40,28 +40,23 @@ final class ConnectionGate implements ConnectJudge {
         isInstalled = true;
     }
 
-    boolean isInstalled() {
-        return isInstalled;
-    }
-
     /** Returns false if the program's connections must be watched instead. */
     boolean seesEveryConnection() {
         return isInstalled && !hasHiddenProcess;
     }
 
-    /** A launcher may hand the program to a daemon that was already running, as Gradle and Docker Compose do. */
-    boolean holdsKafkaClient() {
-        return seesEveryConnection() && hasUsedProxy;
+    boolean servesAnyPort() {
+        return ownSockets().stream().anyMatch(TcpSocket::isListening);
     }
 
     boolean canGetRecords() {
         return canGetRecords;
     }
 
-    /** Ends the time for downloads, and returns those that are still connected. */
+    /** Ends the time for downloads, and returns the servers that are still connected, which need a second look. */
     List<InetSocketAddress> expectRecords() {
         canGetRecords = true;
-        if (downloads.isEmpty()) {
+        if (downloads.isEmpty() && allowed.isEmpty()) {
             return List.of();
         }
 
@@ -70,7 +65,7 @@ final class ConnectionGate implements ConnectJudge {
                 .limit(ConnectionGuard.READS_PER_INSPECTION)
                 .flatMap(List::stream)
                 .map(TcpSocket::remote)
-                .filter(downloads::contains)
+                .filter(server -> downloads.contains(server) || allowed.contains(server))
                 .distinct()
                 .toList();
     }
@@ -85,10 +80,16 @@ final class ConnectionGate implements ConnectJudge {
                 ? new InetSocketAddress(InetAddress.getLoopbackAddress(), given.getPort())
                 : given;
         if (guard.isProxy(destination)) {
-            hasUsedProxy |= owner.isKafkaProxy(destination);
+            if (owner.isKafkaProxy(destination)) {
+                guard.onKafkaClientHeld(owner);
+            }
             return Answer.ALLOW;
         }
-        if (allowed.contains(destination) || destination.getPort() == DNS_PORT || policy.isOwnBroker(destination)) {
+
+        // A local port may have proved to be forwarded since it was allowed.
+        boolean isKnown =
+                ownServers.contains(destination) || (allowed.contains(destination) && !policy.isRemote(destination));
+        if (isKnown || destination.getPort() == DNS_PORT || policy.isOwnBroker(destination)) {
             return Answer.ALLOW;
         }
         return !policy.isRemote(destination) && LocalMachine.isLocal(destination)
@@ -104,7 +105,7 @@ final class ConnectionGate implements ConnectJudge {
             return guard.accessTo(destination) == Access.ALLOWED ? Answer.ALLOW : Answer.NO_SERVER;
         }
         if (ownSockets().stream().anyMatch(listens)) {
-            allowed.add(destination);
+            ownServers.add(destination);
             return Answer.ALLOW;
         }
         return judgeServer(destination);
@@ -121,7 +122,7 @@ final class ConnectionGate implements ConnectJudge {
 
         if (access == Access.ONLY_AT_START) {
             downloads.add(destination);
-            if (!canGetRecords) {
+            if (!canGetRecords && guard.allowsDownloadAt(destination.getPort())) {
                 return Answer.ALLOW;
             }
         }

@@ -48,6 +48,8 @@ final class ConnectionGuard {
     private final List<Companion> companions;
     private final Map<Guarded, ConnectionGate> gates = new ConcurrentHashMap<>();
     private final Map<Guarded, ConnectionWatch> watches = new HashMap<>();
+    private final Set<Guarded> withHeldKafkaClient = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> downloadPorts = ConcurrentHashMap.newKeySet();
     private final Set<Guarded> checkedAtFetch = ConcurrentHashMap.newKeySet();
     private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
     private final AppSetup setup;
@@ -91,17 +93,38 @@ final class ConnectionGuard {
         return Optional.ofNullable(gates.get(owner)).filter(condition).isPresent();
     }
 
+    void onKafkaClientHeld(Guarded owner) {
+        withHeldKafkaClient.add(owner);
+    }
+
+    /** A launcher may hand the program to a daemon that was already running, as Gradle and Docker Compose do. */
+    private boolean isHeld(Guarded owner) {
+        boolean hasEscaped = owner.hasKafkaConnection() && !withHeldKafkaClient.contains(owner);
+        return hasGate(owner, ConnectionGate::seesEveryConnection) && !hasEscaped;
+    }
+
+    private boolean isKnownToBeHeld(Guarded owner) {
+        return isHeld(owner) && (withHeldKafkaClient.contains(owner) || hasGate(owner, ConnectionGate::servesAnyPort));
+    }
+
+    /** A restarted application may have stored records, so it may use only the kinds of servers that it did before. */
+    boolean allowsDownloadAt(int port) {
+        if (!hasInputBegun) {
+            downloadPorts.add(port);
+        }
+        return downloadPorts.contains(port);
+    }
+
     /** Returns true if some program's connections are found only after they have been made. */
     boolean needsWatching() {
-        return owners().stream().anyMatch(owner -> !hasGate(owner, ConnectionGate::seesEveryConnection));
+        return !owners().stream().allMatch(this::isHeld);
     }
 
     /** Returns true if a closed connection, which the kernel lists without its process, may be one of the programs'. */
     boolean mayMissShortConnections() {
         return owners().stream()
-                .anyMatch(owner -> owner.program().isPresent()
-                        && owner.launcher().sharesHostNetwork()
-                        && !hasGate(owner, ConnectionGate::isInstalled));
+                .anyMatch(
+                        owner -> owner.program().isPresent() && owner.launcher().sharesHostNetwork() && !isHeld(owner));
     }
 
     /** Runs until it is interrupted, or until the run is refused. */
@@ -117,9 +140,9 @@ final class ConnectionGuard {
     }
 
     /** Checks the servers in the programs' settings, unless the kernel asks before each of their connections. */
-    private void inspectSettings(List<? extends Guarded> owners) {
-        for (Guarded owner : owners) {
-            if (hasGate(owner, ConnectionGate::holdsKafkaClient)) {
+    synchronized void inspectSettings() {
+        for (Guarded owner : owners()) {
+            if (isKnownToBeHeld(owner)) {
                 continue;
             }
 
@@ -139,11 +162,6 @@ final class ConnectionGuard {
         }
     }
 
-    /** The application's own settings are checked at its first fetch. */
-    synchronized void beforePreload() {
-        inspectSettings(companions);
-    }
-
     /** The fetch waits meanwhile, so that no record can take the connection of a download. */
     void beforeFetch(Guarded owner) {
         boolean hasRecords = hasInputBegun || !setup.plan().preloads().isEmpty();
@@ -151,7 +169,7 @@ final class ConnectionGuard {
             try {
                 inspectAtFetch(owner);
             } catch (Cli.Exit _) {
-                // The program is dead by now, and the threads of the run throw the refusal.
+                // The guard has killed the program, and the threads of the run throw the refusal.
             }
         }
     }
@@ -160,9 +178,6 @@ final class ConnectionGuard {
         if (!checkedAtFetch.contains(owner)) {
             expectRecords(owner);
             look(Program.Search.ORPHANS);
-            if (!hasInputBegun) {
-                inspectSettings(List.of(owner));
-            }
             checkedAtFetch.add(owner);
         }
     }
@@ -175,14 +190,18 @@ final class ConnectionGuard {
         for (int read = 0; read < READS_PER_INSPECTION; read++) {
             look(Program.Search.ORPHANS);
         }
-        inspectSettings(owners());
+        inspectSettings();
     }
 
     private void expectRecords(Guarded owner) {
         watchOf(owner).ifPresent(ConnectionWatch::expectRecords);
         Optional.ofNullable(gates.get(owner))
                 .filter(gate -> !gate.canGetRecords())
-                .ifPresent(gate -> requireAllowed(owner, true, gate.expectRecords()));
+                .map(ConnectionGate::expectRecords)
+                .ifPresent(connected -> {
+                    connected.forEach(this::checkForForwarder);
+                    requireAllowed(owner, true, connected);
+                });
     }
 
     /** Also checks the orphaned processes, the local ports that were new, and the connections that have closed. */
@@ -196,7 +215,7 @@ final class ConnectionGuard {
         if (!forwarded.isEmpty()) {
             refuse("The application was killed, because it or a companion connected to ", forwarded);
         }
-        if (mayMissShortConnections()) {
+        if (!hasInputBegun || mayMissShortConnections()) {
             checkShortConnections();
         }
     }

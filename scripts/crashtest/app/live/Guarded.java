@@ -13,6 +13,8 @@ interface Guarded {
 
     Optional<Program> program();
 
+    boolean hasKafkaConnection();
+
     /** Returns true for the addresses at which the program reaches crash-test's cluster. */
     boolean isKafkaProxy(InetSocketAddress address);
 

@@ -325,9 +325,8 @@ final class RunModel {
 
     /** A run of an earlier release may have had objectives, unless its events go on past its verdict. */
     boolean lacksObjectiveResults() {
-        boolean mayHaveObjectives = objectives
-                .map(declared -> !declared.isEmpty())
-                .orElse(setup.containsKey("producerSettings") && !isAnalyzed);
+        boolean mayHaveObjectives =
+                objectives.map(declared -> !declared.isEmpty()).orElse(!clientSettings.isEmpty() && !isAnalyzed);
         return mayHaveObjectives && !pipeline.hasObjectives();
     }
 

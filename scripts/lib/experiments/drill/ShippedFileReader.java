@@ -127,7 +127,8 @@ public final class ShippedFileReader {
             Properties file = TextDecoder.parseProperties(bytes);
             Optional<String> foreign = kind == Kind.BROKER ? Optional.empty() : ForeignSettings.find(file);
             foreign.or(() -> ClientFile.findOtherFormat(bytes, file)).ifPresent(problem -> {
-                String advice = kind == Kind.BROKER ? "" : " " + SERVICE_ADVICE;
+                String advice =
+                        kind == Kind.BROKER ? " This option takes a node's server.properties." : " " + SERVICE_ADVICE;
                 throw new Cli.Exit(Cli.USAGE, "Cannot use " + path + ": " + problem + "." + advice);
             });
 

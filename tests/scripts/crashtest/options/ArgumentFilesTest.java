@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,7 +82,7 @@ class ArgumentFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crash-test.args", "crash-test.args.before-1"})
     void theFileOfAnEarlierRunKeepsItsMeaning(String name) throws IOException {
-        Files.createFile(directory.resolve("history.jsonl"));
+        storeHistoryOf("b3b9fad/crash-test-points");
         Path file = Files.writeString(directory.resolve(name), """
             # Each key is an ID, as text. For a binary key, use {id.int} or:
             # --input-key 'it\\'s'
@@ -105,16 +106,22 @@ class ArgumentFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFileThatAUserWroteOrEditedIsNeverReadByTheEarlierRules(boolean isInRunDirectory) throws IOException {
-        if (isInRunDirectory) {
-            Files.setLastModifiedTime(Files.createFile(directory.resolve("history.jsonl")), FileTime.fromMillis(1_000));
+    @CsvSource({", 0", "b6def437/discovery, 0", "b3b9fad/crash-test-points, 3600"})
+    void aFileThatAUserWroteOrEditedIsNeverReadByTheEarlierRules(String run, int secondsAgo) throws IOException {
+        if (run != null) {
+            Files.setLastModifiedTime(
+                    storeHistoryOf(run), FileTime.from(Instant.now().minusSeconds(secondsAgo)));
         }
         Path file = Files.writeString(directory.resolve("crash-test.args"), "--input-value '\"27\\\" monitor\"'");
 
         Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> expand("@" + file));
 
         assertTrue(refusal.getMessage().contains("a backslash in single quotes"), refusal.getMessage());
+    }
+
+    private Path storeHistoryOf(String releasedRun) throws IOException {
+        Path history = Repository.ROOT.resolve("tests/released/" + releasedRun + "/history.jsonl");
+        return Files.copy(history, directory.resolve("history.jsonl"));
     }
 
     @Test

@@ -198,6 +198,41 @@ class ConnectionGateTest {
     }
 
     @Test
+    void aRestartIsNoChanceToSendStoredRecords() throws Exception {
+        start("[ -e fed ] && connect; reach started");
+        feed();
+
+        session.instance.crash();
+        session.instance.start();
+
+        TestCluster.await(
+                "the refusal", () -> session.guard.toEntry().foreignCluster().isPresent());
+        assertNull(server.accept());
+    }
+
+    @Test
+    void aForwarderThatConnectsOnlyForAClientIsRefusedBeforeTheFirstRecord() throws Exception {
+        Process pool = new ProcessBuilder("python3", "-c", """
+            import socket, sys
+            server = socket.create_server(("127.0.0.1", 0))
+            print(server.getsockname()[1], flush=True)
+            client = server.accept()
+            upstream = socket.create_connection(("127.0.0.2", int(sys.argv[1])))
+            client[0].sendall(b"ready\\n")
+            sys.stdin.read()
+            """, String.valueOf(port())).start();
+        try {
+            String pooled = "/dev/tcp/127.0.0.1/" + pool.inputReader().readLine();
+            start("exec 3<>" + pooled + "; read line <&3; reach started");
+
+            Cli.Exit exit = assertThrows(Cli.Exit.class, this::feed);
+            assertTrue(exit.getMessage().contains("is forwarded by python"), exit.getMessage());
+        } finally {
+            pool.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
     void aConnectionFromTheStartThatStaysOpenIsRefusedBeforeTheFirstRecord() throws Exception {
         start("(connect; reach started; await end) &");
 

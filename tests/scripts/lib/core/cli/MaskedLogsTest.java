@@ -92,6 +92,13 @@ class MaskedLogsTest {
         {'passwd': b'Tr7 kq'}                                 | {'passwd': b'***'}
         Server=db;Pwd=Tr7kq                                   | Server=db;Pwd=***
         password: Tr7kq is set                                | password: *** is set
+        Driver=x;PWD=Tr7kq;UID=shop                           | Driver=x;PWD=***;UID=shop
+        + psql --password Tr7kq shop                          | + psql --password *** shop
+        postgres://me@corp:Tr7kq@db/shop                      | postgres://me@corp:***@db/shop
+        db_pass => 'Tr7kq'                                    | db_pass => '***'
+        user=a,password=Tr7kq,id=17                           | user=a,password=***,id=17
+        {"hasPassword":true,"id":"17"} password= id=17        | {"hasPassword":true,"id":"17"} password= id=17
+        http://db:80?id=17&to=a@b http://[::1]:80/a@b         | http://db:80?id=17&to=a@b http://[::1]:80/a@b
         ssl.key.password = null                               | ssl.key.password = null
         PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b       | PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b
         """)

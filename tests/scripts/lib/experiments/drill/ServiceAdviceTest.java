@@ -95,7 +95,7 @@ class ServiceAdviceTest {
         String advice = advise("kill", 2, new Client("app", "apache-kafka-java 4.4.0"));
 
         assertFalse(advice.contains("request.timeout.ms"), advice);
-        assertTrue(advice.contains("28.0 s after the cluster had replaced the node"), advice);
+        assertTrue(advice.contains("28.0 s came after the cluster had replaced the node"), advice);
     }
 
     @Test

@@ -40,8 +40,8 @@ class ExampleLintTest {
             "examples/test-suites/test_broker_failure.py");
 
     static List<Arguments> scripts() throws Exception {
-        List<Path> scripts = new ArrayList<>(
-                Examples.scripts("your-application", "published-bugs", "frameworks", "relays", "test-suites"));
+        List<Path> scripts = new ArrayList<>(Examples.scripts(
+                "minimal", "your-application", "published-bugs", "frameworks", "relays", "test-suites"));
         scripts.add(Repository.ROOT.resolve("bench/Frameworks.java"));
         Map<Path, String> libraries = ScriptLibraries.resolve(scripts);
         return scripts.stream()

@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import scripts.lib.core.cli.ProgramEnvironment;
 import scripts.lib.core.os.ProcessTree;
 
 /** Starts a process tree behind the filter. On a system without one, the tree starts unfiltered. */
@@ -59,7 +60,8 @@ public record FilteredStart(ConnectJudge judge) implements ProcessTree.Starter {
     private static void provideReapers() throws IOException {
         List<Process> waiting = new ArrayList<>();
         while (waiting.size() < SPARE_REAPERS) {
-            waiting.add(new ProcessBuilder("/bin/sh", "-c", "read line").start());
+            waiting.add(ProgramEnvironment.withoutClientFile(List.of("/bin/sh", "-c", "read line"))
+                    .start());
         }
         for (Process process : waiting) {
             process.getOutputStream().close();

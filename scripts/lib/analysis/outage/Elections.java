@@ -36,6 +36,9 @@ final class Elections {
 
     private record Search(Controller elected, Controller before, boolean isVacant) {}
 
+    private static final long SIMULTANEOUS_MICROS = 1_000_000;
+
+    private final List<InjectedFault> faults;
     private final Sightings sightings;
     private final FaultTimeline timeline;
     private final List<Controller> controllers;
@@ -51,6 +54,7 @@ final class Elections {
 
     Elections(RunEvidence evidence, Sightings sightings, List<InjectedFault> faults) {
         this.sightings = sightings;
+        this.faults = faults;
         timeline = evidence.timeline;
         controllers = withHitControllers(sightings.ofType(Controller.class), faults);
         active = controllers.stream().filter(seen -> seen.node() >= 0).toList();
@@ -114,6 +118,18 @@ final class Elections {
                 .orElse(outcomes.getLast());
         Moment led = outcomes.stream().map(Outcome::led).reduce(Moment::later).orElseThrow();
         return new Outcome(last.elected, last.isNeeded, last.noQuorum, led, last.remark);
+    }
+
+    /** One command can kill several nodes. The stall of each then includes the time in which they cost the quorum. */
+    Outcome shapingStallOf(FaultStep step) {
+        Outcome own = after(step);
+        return own.elected != null
+                ? own
+                : TimeIndex.between(faults, step.at(), step.at() + SIMULTANEOUS_MICROS, InjectedFault::at).stream()
+                        .map(this::after)
+                        .filter(other -> !other.noQuorum.isEmpty())
+                        .findFirst()
+                        .orElse(own);
     }
 
     private Outcome after(InjectedFault fault) {

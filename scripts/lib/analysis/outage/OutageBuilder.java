@@ -36,6 +36,7 @@ final class OutageBuilder {
 
     private final Run run;
     private final Elections.Outcome election;
+    private final Elections.Outcome electionOfStall;
     private final Replication.Recovery recovery;
     private final Failover failover;
     private final Optional<LoadEstimate> estimate;
@@ -45,6 +46,7 @@ final class OutageBuilder {
         this.step = step;
         this.run = run;
         election = run.elections.after(step);
+        electionOfStall = run.elections.shapingStallOf(step);
         recovery = run.replication.after(step);
         failover = new Failover(step, recovery);
         run.writes.partitions.forEach(
@@ -143,13 +145,13 @@ final class OutageBuilder {
     private Gap divided(TopicPartition partition, Wait wait, long led) {
         Division division = new Division(wait);
         division.until(Gap.Phase.BEFORE, step.at());
-        for (Wait noQuorum : election.noQuorum()) {
-            // The loss of the majority has aborted the election.
+        for (Wait noQuorum : electionOfStall.noQuorum()) {
+            // The loss of the majority has aborted the electionOfStall.
             division.until(Gap.Phase.ELECT, noQuorum.from());
             division.until(Gap.Phase.QUORUM, noQuorum.to());
         }
-        if (election.elected() != null && election.isNeeded()) {
-            division.until(Gap.Phase.ELECT, election.elected().at());
+        if (electionOfStall.elected() != null && electionOfStall.isNeeded()) {
+            division.until(Gap.Phase.ELECT, electionOfStall.elected().at());
         }
 
         division.until(Gap.Phase.LEAD, led);

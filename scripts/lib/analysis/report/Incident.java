@@ -35,8 +35,18 @@ public record Incident(
      * One part of a wait.
      *
      * @param kind its name is also the phase's CSS class
+     * @param isKnown false if no watcher has recorded what the writes were waiting for
      */
-    public record Phase(Gap.Phase kind, double seconds, String description) {}
+    public record Phase(Gap.Phase kind, double seconds, String description, boolean isKnown) {
+        Phase(Gap.Phase kind, double seconds, String description) {
+            this(kind, seconds, description, true);
+        }
+
+        /** Returns the short name for legends and chart labels. */
+        String name(ReportTranslator translator) {
+            return isKnown ? phaseName(kind, translator) : translator.translate("phase-name.unknown");
+        }
+    }
 
     /**
      * The wait of one partition, divided into consecutive phases.
@@ -46,8 +56,7 @@ public record Incident(
      */
     record Wait(double fromSeconds, List<Phase> phases, boolean mayBeLonger) {}
 
-    /** Returns the short name of a kind of phase, for legends and chart labels. */
-    static String phaseName(Gap.Phase kind, ReportTranslator translator) {
+    private static String phaseName(Gap.Phase kind, ReportTranslator translator) {
         return switch (kind) {
             case BEFORE -> translator.translate("phase-name.before");
             case QUORUM -> translator.translate("web.phase-name.quorum");

@@ -1,7 +1,8 @@
 package scripts.lib.analysis.report;
 
+import java.util.EnumMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import scripts.lib.analysis.outage.Gap;
 
 /** Renders the report's "Where the time went" section, which divides the wait after each fault into phases. */
@@ -89,16 +90,16 @@ final class IncidentBars {
 
     /** The legend identifies phases that are too narrow for a label. It stays empty if only one kind occurs. */
     private Html renderLegend(List<Incident> shown) {
-        List<Gap.Phase> shownKinds = Stream.of(Gap.Phase.values())
-                .filter(kind -> shown.stream().anyMatch(incident -> incident.hasPhase(kind)))
-                .toList();
+        Map<Gap.Phase, Incident.Phase> shownKinds = new EnumMap<>(Gap.Phase.class);
+        shown.forEach(incident -> incident.phases().forEach(phase -> shownKinds.putIfAbsent(phase.kind(), phase)));
         Html legend = Html.of("p").with("class", "meanings of").with("aria-hidden", "true");
         if (shownKinds.size() < 2) {
             return legend;
         }
 
-        for (Gap.Phase kind : shownKinds) {
-            Html entry = Html.of("span", Incident.phaseName(kind, translator)).with("class", kind.toString());
+        for (Incident.Phase phase : shownKinds.values()) {
+            Html entry = Html.of("span", phase.name(translator))
+                    .with("class", phase.kind().toString());
             legend.add(entry).text(" ");
         }
         return legend;

@@ -86,7 +86,9 @@ final class Incidents {
     private List<Phase> splitIntoPhases(Outage outage, Gap gap) {
         List<Phase> phases = new ArrayList<>();
         gap.phases().ms().forEach((phase, durationMs) -> {
-            if (durationMs > 0) {
+            if (durationMs > 0 && phase == Gap.Phase.ACK && outage.hasRemark("note.nobody-watched")) {
+                phases.add(new Phase(phase, durationMs / 1000, translator.translate("wait.unwatched"), false));
+            } else if (durationMs > 0) {
                 phases.add(new Phase(phase, durationMs / 1000, describePhase(phase, outage)));
             }
         });

@@ -125,7 +125,7 @@ public final class PageData {
             double to = from + phase.seconds();
             phases.add(Map.of(
                     "kind", phase.kind().toString(),
-                    "name", Incident.phaseName(phase.kind(), words),
+                    "name", phase.name(words),
                     "time", words.duration(phase.seconds()),
                     "x", new double[] {from, to}));
             from = to;

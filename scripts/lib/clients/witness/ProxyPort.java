@@ -2,9 +2,11 @@ package scripts.lib.clients.witness;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import scripts.lib.core.os.Platform;
@@ -21,6 +23,7 @@ final class ProxyPort {
 
     private static final int USUAL_BACKLOG = 0;
     private static final int SHORTEST_BACKLOG = 1;
+    private static final Duration MAX_RELEASE_TIME = Duration.ofSeconds(5);
 
     final InetSocketAddress address;
 
@@ -97,14 +100,29 @@ final class ProxyPort {
             acceptor = Optional.empty();
         }
 
-        socket = switch (next) {
-            case OPEN -> accepting(listen(address, USUAL_BACKLOG));
-            case REFUSING -> reserve();
-            case SILENT -> listen(address, SHORTEST_BACKLOG);
-            case CLOSED -> socket;
-        };
+        socket = bindOnceFree(next);
         state = next;
         return true;
+    }
+
+    /** A process that another thread is starting has a copy of the closed socket for a moment. */
+    private Closeable bindOnceFree(State next) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + MAX_RELEASE_TIME.toNanos();
+        while (true) {
+            try {
+                return switch (next) {
+                    case OPEN -> accepting(listen(address, USUAL_BACKLOG));
+                    case REFUSING -> reserve();
+                    case SILENT -> listen(address, SHORTEST_BACKLOG);
+                    case CLOSED -> socket;
+                };
+            } catch (BindException e) {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    throw e;
+                }
+                Thread.sleep(1);
+            }
+        }
     }
 
     synchronized void close() throws IOException {

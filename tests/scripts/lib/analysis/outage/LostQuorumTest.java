@@ -49,6 +49,22 @@ class LostQuorumTest {
     }
 
     @Test
+    void bothNodesOfOneCommandShareTheTimeWithoutAQuorum() throws Exception {
+        PlantedRun run = new PlantedRun().controller(0, 2, 7).led(0.5, 0, 1, 7, 1, 2, 3);
+        run.fault(4, 1, "kill").fault(4.05, 2, "kill").controller(4.5, -1, -1);
+        run.restored(14, 1)
+                .restored(14, 2)
+                .controller(16, 3, 8)
+                .led(17, 0, 3, 8, 1, 2, 3)
+                .stall(0, 4, 17.1);
+
+        List<Outage> outages =
+                OutageAnalysis.of(run.validate().write(directory).toFile()).outages();
+
+        assertEquals(9_950, outages.getFirst().worst().phases().ms().get(Gap.Phase.QUORUM), 1);
+    }
+
+    @Test
     void notesThatRunEndedWithoutQuorum() throws Exception {
         assertTrue(lastOutage(killTwoNodes()).hasRemark(Outage.Note.NO_QUORUM));
         assertFalse(lastOutage(killTwoNodes().restored(10, 1)).hasRemark(Outage.Note.NO_QUORUM));

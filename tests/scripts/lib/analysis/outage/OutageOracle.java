@@ -241,6 +241,19 @@ final class OutageOracle {
         return electionMs == null || electionMs > nextFaultWithControllerMs(fault.startMs) ? NEVER : electionMs;
     }
 
+    /** A fault shares the phases of another one that costs the quorum within a second. */
+    private double electionAfterJointQuorumLossMs(Fault fault) {
+        return model.faults.stream()
+                .filter(other -> other.startMs > fault.startMs && other.startMs <= fault.startMs + 1_000)
+                .filter(other -> electionMs(other) < NEVER)
+                .filter(other -> model.quorumChanges
+                        .subMap(other.startMs, electionMs(other))
+                        .containsValue(false))
+                .mapToDouble(this::electionMs)
+                .findFirst()
+                .orElse(NEVER);
+    }
+
     private Map<Gap.Phase, Double> expectedPhasesMs(Fault fault, Stall stall) {
         Map<Gap.Phase, Double> phasesMs = new EnumMap<>(Gap.Phase.class);
         double phaseStartMs = stall.fromMs();
@@ -259,7 +272,7 @@ final class OutageOracle {
 
     private TreeMap<Double, Gap.Phase> phasesByEndTime(Fault fault, Stall stall) {
         TreeMap<Double, Gap.Phase> phases = new TreeMap<>();
-        double electionMs = electionMs(fault);
+        double electionMs = electionMs(fault) < NEVER ? electionMs(fault) : electionAfterJointQuorumLossMs(fault);
         if (electionMs < NEVER) {
             // Regaining the quorum ends a QUORUM phase, and losing it aborts an ELECT phase.
             model.quorumChanges

@@ -98,9 +98,9 @@ class MaskedLogsTest {
         db_pass => 'Tr7kq'                                    | db_pass => '***'
         user=a,password=Tr7kq,id=17                           | user=a,password=***,id=17
         {"hasPassword":true,"id":"17"} password= id=17        | {"hasPassword":true,"id":"17"} password= id=17
-        http://db:80?id=17&to=a@b http://[::1]:80/a@b         | http://db:80?id=17&to=a@b http://[::1]:80/a@b
+        ws://db:80?id=17&to=a@b ws://[::1]:80/a@b             | ws://db:80?id=17&to=a@b ws://[::1]:80/a@b
         ssl.key.password = null                               | ssl.key.password = null
-        PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b       | PWD=/srv PASSWORD_FILE=/run/db http://db:80/a@b
+        PWD=/srv PASSWORD_FILE=/run/db ws://db:80/a@b         | PWD=/srv PASSWORD_FILE=/run/db ws://db:80/a@b
         """)
     void aPasswordThatNoOptionRevealedIsMaskedInItsPlace(String line, String expected) throws Exception {
         CapturedLog log = openWithToken();

@@ -123,7 +123,7 @@ final class Elections {
     /** One command can kill several nodes. The stall of each then includes the time in which they cost the quorum. */
     Outcome shapingStallOf(FaultStep step) {
         Outcome own = after(step);
-        return own.elected != null
+        return own.elected != null || step.first().links() != null
                 ? own
                 : TimeIndex.between(faults, step.at(), step.at() + SIMULTANEOUS_MICROS, InjectedFault::at).stream()
                         .map(this::after)

@@ -241,9 +241,10 @@ final class OutageOracle {
         return electionMs == null || electionMs > nextFaultWithControllerMs(fault.startMs) ? NEVER : electionMs;
     }
 
-    /** A fault shares the phases of another one that costs the quorum within a second. */
+    /** A node's fault shares the phases of another one that costs the quorum within a second. */
     private double electionAfterJointQuorumLossMs(Fault fault) {
         return model.faults.stream()
+                .filter(_ -> fault.step.kind() != OutageModel.Kind.CUT)
                 .filter(other -> other.startMs > fault.startMs && other.startMs <= fault.startMs + 1_000)
                 .filter(other -> electionMs(other) < NEVER)
                 .filter(other -> model.quorumChanges

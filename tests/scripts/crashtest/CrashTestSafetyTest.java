@@ -64,12 +64,14 @@ class CrashTestSafetyTest {
                             arguments("crash app", List.of("--output", "out"), "connects-to-" + address))
                     .exits(Cli.REFUSED);
 
-            assertTrue(run.lastLine().contains("connected to " + address + ", which looks like another"), run.text());
+            assertTrue(run.lastLine().contains(" to " + address + ", which looks like another"), run.text());
             assertFalse(TestCluster.isRunning("connects-to-" + address));
 
-            // The application's own connection is the only one.
+            // Without Linux's filter, the application's own connection is the only one.
             other.setSoTimeout(100);
-            other.accept().close();
+            if (!run.lastLine().contains("tried to connect")) {
+                other.accept().close();
+            }
             assertThrows(SocketTimeoutException.class, other::accept);
         }
     }

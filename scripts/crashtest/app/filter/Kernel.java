@@ -47,6 +47,7 @@ enum Kernel {
 
     /** Only Linux's C library has this function, so it is looked up at the first call. */
     private static final class Library {
+        @SuppressWarnings("restricted") // The JDK has no other way to make a system call.
         private static final MethodHandle SYSCALL = Linker.nativeLinker()
                 .downcallHandle(
                         Linker.nativeLinker().defaultLookup().findOrThrow("syscall"),

@@ -172,6 +172,11 @@ final class AppInstance implements Instance, Guarded {
     }
 
     @Override
+    public boolean isReady() {
+        return traffic.isReady;
+    }
+
+    @Override
     public boolean hasKafkaConnection() {
         return proxy.hasConnectedClients();
     }
@@ -236,7 +241,8 @@ final class AppInstance implements Instance, Guarded {
     }
 
     /** Kills the instance without waiting for its lock, and prevents any restart. */
-    void killForGood() {
+    @Override
+    public void killForGood() {
         isClosed = true;
         program().ifPresent(program -> {
             program.killAtOnce();

@@ -132,7 +132,8 @@ final class Companion implements TrafficObserver, Guarded {
     }
 
     /** Kills the program, which then doesn't count as having exited by itself. */
-    void killForGood() {
+    @Override
+    public void killForGood() {
         Optional<Program> killed = program;
         program = Optional.empty();
         killed.ifPresent(Program::kill);
@@ -158,6 +159,11 @@ final class Companion implements TrafficObserver, Guarded {
 
     private Duration cpuTime() {
         return program.map(Program::cpuTime).orElse(Duration.ZERO);
+    }
+
+    @Override
+    public boolean isReady() {
+        return hasFetched;
     }
 
     @Override

@@ -2,6 +2,7 @@ package scripts.crashtest.app.live;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,10 +17,32 @@ import scripts.lib.core.os.TcpSockets.TcpSocket;
 
 /** Decides about each connection of one start of a program, before the kernel makes it. This class is thread-safe. */
 final class ConnectionGate implements ConnectJudge {
+    /** The kernel's table may leave a socket out if it changes while it is read. */
+    static final int READS_PER_INSPECTION = 3;
+
     /** A resolver asks again over TCP if an answer is long. */
     private static final int DNS_PORT = 53;
 
-    private final ConnectionGuard guard;
+    /** What the gates of all programs share. A refusal kills those programs, and throws {@link Cli.Exit}. */
+    interface Guard {
+        boolean isProxy(InetSocketAddress address);
+
+        Access accessTo(InetSocketAddress server);
+
+        boolean allowsDownloadAt(int port);
+
+        void checkForForwarder(InetSocketAddress server);
+
+        void onKafkaClientHeld(Guarded owner);
+
+        void onServerUsed(Guarded owner, InetSocketAddress server);
+
+        void refuse(String beginning, Collection<InetSocketAddress> servers);
+
+        void refuseUnwatched(Guarded owner, ProcessHandle process);
+    }
+
+    private final Guard guard;
     private final ServerPolicy policy;
     private final Guarded owner;
     private final Set<InetSocketAddress> allowed = ConcurrentHashMap.newKeySet();
@@ -29,7 +52,7 @@ final class ConnectionGate implements ConnectJudge {
     private volatile boolean hasHiddenProcess;
     private volatile boolean canGetRecords;
 
-    ConnectionGate(ConnectionGuard guard, ServerPolicy policy, Guarded owner) {
+    ConnectionGate(Guard guard, ServerPolicy policy, Guarded owner) {
         this.guard = guard;
         this.policy = policy;
         this.owner = owner;
@@ -60,9 +83,8 @@ final class ConnectionGate implements ConnectJudge {
             return List.of();
         }
 
-        // The kernel's table may leave a socket out if it changes while it is read.
         return Stream.generate(this::ownSockets)
-                .limit(ConnectionGuard.READS_PER_INSPECTION)
+                .limit(READS_PER_INSPECTION)
                 .flatMap(List::stream)
                 .map(TcpSocket::remote)
                 .filter(server -> downloads.contains(server) || allowed.contains(server))

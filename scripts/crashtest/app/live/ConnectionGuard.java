@@ -32,10 +32,7 @@ import scripts.lib.core.os.TcpSockets;
  * forbidden server, the guard kills all programs, and its methods throw a refusal from then on. This class is
  * thread-safe.
  */
-final class ConnectionGuard {
-    /** The kernel's table may leave a socket out if it changes while it is read. */
-    static final int READS_PER_INSPECTION = 3;
-
+final class ConnectionGuard implements ConnectionGate.Guard {
     /** Without /proc, each poll reads the sockets of all processes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(TcpSockets.areVisible() ? 25 : 100);
 
@@ -44,8 +41,8 @@ final class ConnectionGuard {
 
     private final ServerPolicy policy;
     private final boolean areConnectionsVisible;
-    private final List<AppInstance> instances;
-    private final List<Companion> companions;
+    private final List<? extends Guarded> instances;
+    private final List<? extends Guarded> companions;
     private final Map<Guarded, ConnectionGate> gates = new ConcurrentHashMap<>();
     private final Map<Guarded, ConnectionWatch> watches = new HashMap<>();
     private final Set<Guarded> withHeldKafkaClient = ConcurrentHashMap.newKeySet();
@@ -65,7 +62,11 @@ final class ConnectionGuard {
     private volatile Optional<Cli.Exit> refusal = Optional.empty();
 
     /** Both lists must be thread-safe, and may grow later. */
-    ConnectionGuard(AppSetup setup, ServerPolicy policy, List<AppInstance> instances, List<Companion> companions) {
+    ConnectionGuard(
+            AppSetup setup,
+            ServerPolicy policy,
+            List<? extends Guarded> instances,
+            List<? extends Guarded> companions) {
         this.setup = setup;
         this.policy = policy;
         this.instances = instances;
@@ -93,7 +94,8 @@ final class ConnectionGuard {
         return Optional.ofNullable(gates.get(owner)).filter(condition).isPresent();
     }
 
-    void onKafkaClientHeld(Guarded owner) {
+    @Override
+    public void onKafkaClientHeld(Guarded owner) {
         withHeldKafkaClient.add(owner);
     }
 
@@ -108,7 +110,8 @@ final class ConnectionGuard {
     }
 
     /** A restarted application may have stored records, so it may use only the kinds of servers that it did before. */
-    boolean allowsDownloadAt(int port) {
+    @Override
+    public boolean allowsDownloadAt(int port) {
         if (!hasInputBegun) {
             downloadPorts.add(port);
         }
@@ -187,7 +190,7 @@ final class ConnectionGuard {
         lookThoroughly();
         hasInputBegun = true;
         owners().forEach(this::expectRecords);
-        for (int read = 0; read < READS_PER_INSPECTION; read++) {
+        for (int read = 0; read < ConnectionGate.READS_PER_INSPECTION; read++) {
             look(Program.Search.ORPHANS);
         }
         inspectSettings();
@@ -245,7 +248,7 @@ final class ConnectionGuard {
 
     /** An application that never reads its input may be using a remote broker instead, or may still be downloading. */
     synchronized void inspectStalledStart() {
-        for (AppInstance instance : instances) {
+        for (Guarded instance : instances) {
             instance.program().map(ConnectionWatch::new).ifPresent(watch -> {
                 watch.expectRecords();
                 List<InetSocketAddress> found = poll(watch, Program.Search.ORPHANS);
@@ -258,8 +261,8 @@ final class ConnectionGuard {
     /** Checks the connections that are new since the previous look. */
     synchronized void look(Program.Search search) {
         requireNoRefusal();
-        for (AppInstance instance : instances) {
-            if (hasInputBegun && instance.traffic.isReady) {
+        for (Guarded instance : instances) {
+            if (hasInputBegun && instance.isReady()) {
                 expectRecords(instance);
             }
         }
@@ -300,7 +303,8 @@ final class ConnectionGuard {
         return watch;
     }
 
-    boolean isProxy(InetSocketAddress address) {
+    @Override
+    public boolean isProxy(InetSocketAddress address) {
         return owners().stream().anyMatch(owner -> owner.isProxy(address));
     }
 
@@ -311,21 +315,25 @@ final class ConnectionGuard {
         return found;
     }
 
-    void checkForForwarder(InetSocketAddress server) {
+    @Override
+    public void checkForForwarder(InetSocketAddress server) {
         if (policy.findForwarder(server).isEmpty() && !policy.isRemote(server)) {
             newLocalServers.add(server);
         }
     }
 
-    void onServerUsed(Guarded owner, InetSocketAddress server) {
+    @Override
+    public void onServerUsed(Guarded owner, InetSocketAddress server) {
         usedServers.add(server);
-        if (owner instanceof AppInstance) {
+        if (instances.contains(owner)) {
             otherAddresses.add(ServerAddress.of(server).toString());
         }
     }
 
-    Access accessTo(InetSocketAddress server) {
-        return policy.accessTo(server, instances.stream().anyMatch(AppInstance::usesProxy));
+    @Override
+    public Access accessTo(InetSocketAddress server) {
+        return policy.accessTo(
+                server, instances.stream().anyMatch(instance -> instance.isReady() || instance.hasKafkaConnection()));
     }
 
     private void requireAllowed(Guarded owner, boolean canGetRecords, List<InetSocketAddress> found) {
@@ -341,7 +349,8 @@ final class ConnectionGuard {
     }
 
     /** Kills all programs, and throws the refusal, whose message continues the given words with the servers. */
-    synchronized void refuse(String beginning, Collection<InetSocketAddress> servers) {
+    @Override
+    public synchronized void refuse(String beginning, Collection<InetSocketAddress> servers) {
         requireNoRefusal();
 
         List<String> addresses = servers.stream()
@@ -367,8 +376,10 @@ final class ConnectionGuard {
         killAll(exit);
     }
 
-    synchronized void refuseUnwatched(Guarded owner, ProcessHandle process) {
+    @Override
+    public synchronized void refuseUnwatched(Guarded owner, ProcessHandle process) {
         requireNoRefusal();
+        refusedAddress = Optional.of("unknown");
         killAll(new Cli.Exit(
                 Cli.REFUSED,
                 owner.subject() + " was killed, because crash-test can't see where its process " + process.pid()
@@ -378,8 +389,7 @@ final class ConnectionGuard {
 
     private void killAll(Cli.Exit exit) {
         refusal = Optional.of(exit);
-        instances.forEach(AppInstance::killForGood);
-        companions.forEach(Companion::killForGood);
+        owners().forEach(Guarded::killForGood);
         throw exit;
     }
 

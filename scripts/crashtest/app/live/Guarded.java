@@ -13,6 +13,12 @@ interface Guarded {
 
     Optional<Program> program();
 
+    /** Kills the program, which is then never restarted. */
+    void killForGood();
+
+    /** Returns true once this start of the program can get input. */
+    boolean isReady();
+
     boolean hasKafkaConnection();
 
     /** Returns true for the addresses at which the program reaches crash-test's cluster. */

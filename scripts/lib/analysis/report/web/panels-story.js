@@ -121,7 +121,7 @@ function ratesAroundStalls({ rate: bins, gaps }) {
   const steps = [];
   for (let i = 0; i + 1 < times.length; i++) {
     const flowing = without(stalls, times[i], times[i + 1]);
-    const flowingSeconds = Math.max(1, flowing.reduce((sum, [from, to]) => sum + to - from, 0));
+    const flowingSeconds = flowing.reduce((sum, [from, to]) => sum + to - from, 0);
     for (const [from, to] of flowing) {
       if (steps.length && last(steps)[0] === from) {
         steps.pop();

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.crashtest.app.filter.ConnectJudge;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Program;
 import support.TestCluster;
@@ -166,6 +168,21 @@ class ConnectionGateTest {
         assumeTrue(compiler.waitFor() == 0, "This machine can't build a static C program.");
 
         assertNeverConnects("./client " + FAR + " $port");
+    }
+
+    /** Root can read any memory, so a process without sockets stands in for a hidden one. */
+    @Test
+    void aProcessThatHidesItsConnectionsEndsTheRunWithARefusal() throws Exception {
+        start("reach started");
+        Process hidden = new ProcessBuilder("true").start();
+        hidden.waitFor();
+
+        var answer = new ConnectionGate(session.guard, session.policy, session.instance).judgeHidden(hidden.toHandle());
+
+        assertEquals(ConnectJudge.Answer.FORBID, answer);
+        assertEquals(Optional.of("unknown"), session.guard.toEntry().foreignCluster());
+        Cli.Exit exit = assertThrows(Cli.Exit.class, session.guard::requireNoRefusal);
+        assertTrue(exit.getMessage().contains("--allow-unwatched"), exit.getMessage());
     }
 
     @Test

@@ -358,7 +358,7 @@ class TrustedPagesTest {
 
         assertEquals(Double.NaN, drawnRate("load", 6030));
         assertEquals(1000, drawnRate("load", 5900), 100);
-        assertStallIsDrawn("load", 4000.5, 4003.5, 500, 500);
+        assertStallIsDrawn("load", 4000.5, 4003.5, 1000, 1000);
     }
 
     /** The stall begins and ends in the middle of the two-second bins. */
@@ -372,7 +372,7 @@ class TrustedPagesTest {
         }
         openReport(save(run.stall(-1, 4000.75, 4003.75).producer(TWO_HOURS, "end", "p"), "run"));
 
-        assertStallIsDrawn("rate", 4000.75, 4003.75, 1, 0.5);
+        assertStallIsDrawn("rate", 4000.75, 4003.75, 2, 2);
     }
 
     /** Both producers stall after 4,000 seconds, but only the first one does after 5,000. */
@@ -390,7 +390,7 @@ class TrustedPagesTest {
         run.stall(-1, 4000.75, 4003.75).stall(-1, 4000.75, 4003.75).stall(-1, 5000.75, 5003.75);
         openReport(save(run.producer(TWO_HOURS, "end", "p").producer(TWO_HOURS, "end", "q"), "run"));
 
-        assertStallIsDrawn("rate", 4000.75, 4003.75, 2, 1);
+        assertStallIsDrawn("rate", 4000.75, 4003.75, 4, 4);
 
         browser.js("zoom(4990, 5010)");
         for (double at = 5000.9; at < 5003.7; at += 0.2) {

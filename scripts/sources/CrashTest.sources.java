@@ -73,6 +73,7 @@
 //SOURCES ../crashtest/app/live/OwnRoute.java
 //SOURCES ../crashtest/app/live/OwnedSockets.java
 //SOURCES ../crashtest/app/live/Placeholders.java
+//SOURCES ../crashtest/app/live/Refusal.java
 //SOURCES ../crashtest/app/live/RegistrySetup.java
 //SOURCES ../crashtest/app/live/ServerPolicy.java
 //SOURCES ../crashtest/app/live/ServiceSetup.java

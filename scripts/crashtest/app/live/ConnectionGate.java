@@ -2,7 +2,6 @@ package scripts.crashtest.app.live;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +22,7 @@ final class ConnectionGate implements ConnectJudge {
     /** A resolver asks again over TCP if an answer is long. */
     private static final int DNS_PORT = 53;
 
-    /** What the gates of all programs share. A refusal kills those programs, and throws {@link Cli.Exit}. */
+    /** What the gates of all programs share. */
     interface Guard {
         boolean isProxy(InetSocketAddress address);
 
@@ -33,16 +32,11 @@ final class ConnectionGate implements ConnectJudge {
 
         void checkForForwarder(InetSocketAddress server);
 
-        void onKafkaClientHeld(Guarded owner);
-
         void onServerUsed(Guarded owner, InetSocketAddress server);
-
-        void refuse(String beginning, Collection<InetSocketAddress> servers);
-
-        void refuseUnwatched(Guarded owner, ProcessHandle process);
     }
 
     private final Guard guard;
+    private final Refusal refusal;
     private final ServerPolicy policy;
     private final Guarded owner;
     private final Set<InetSocketAddress> allowed = ConcurrentHashMap.newKeySet();
@@ -50,12 +44,19 @@ final class ConnectionGate implements ConnectJudge {
     private final Set<InetSocketAddress> downloads = ConcurrentHashMap.newKeySet();
     private volatile boolean isInstalled;
     private volatile boolean hasHiddenProcess;
+    private volatile boolean hasHeldKafkaClient;
     private volatile boolean canGetRecords;
 
-    ConnectionGate(Guard guard, ServerPolicy policy, Guarded owner) {
+    ConnectionGate(Guard guard, Refusal refusal, ServerPolicy policy, Guarded owner) {
         this.guard = guard;
+        this.refusal = refusal;
         this.policy = policy;
         this.owner = owner;
+    }
+
+    /** The proxy may still list the Kafka connections of the previous start, which aren't a sign of an escape. */
+    void continueFrom(ConnectionGate previous) {
+        hasHeldKafkaClient = previous.hasHeldKafkaClient;
     }
 
     @Override
@@ -68,8 +69,14 @@ final class ConnectionGate implements ConnectJudge {
         return isInstalled && !hasHiddenProcess;
     }
 
-    boolean servesAnyPort() {
-        return ownSockets().stream().anyMatch(TcpSocket::isListening);
+    /** A launcher may hand the program to a daemon that was already running, as Gradle and Docker Compose do. */
+    boolean holdsProgram() {
+        boolean hasEscaped = owner.hasKafkaConnection() && !hasHeldKafkaClient;
+        return seesEveryConnection() && !hasEscaped;
+    }
+
+    boolean isKnownToHoldProgram() {
+        return holdsProgram() && (hasHeldKafkaClient || ownSockets().stream().anyMatch(TcpSocket::isListening));
     }
 
     boolean canGetRecords() {
@@ -103,7 +110,7 @@ final class ConnectionGate implements ConnectJudge {
                 : given;
         if (guard.isProxy(destination)) {
             if (owner.isKafkaProxy(destination)) {
-                guard.onKafkaClientHeld(owner);
+                hasHeldKafkaClient = true;
             }
             return Answer.ALLOW;
         }
@@ -149,24 +156,28 @@ final class ConnectionGate implements ConnectJudge {
             }
         }
         String beginning = owner.subject() + " was killed, because it tried to connect to ";
-        return forbid(() -> guard.refuse(beginning, List.of(destination)));
+        return forbid(() -> refusal.refuse(beginning, List.of(destination)));
     }
 
     /** On Ubuntu, only an ancestor may read a process's memory, but the sockets of an orphan stay visible. */
     @Override
     public Answer judgeHidden(ProcessHandle process) {
         hasHiddenProcess = true;
-        return TcpSockets.inodesOf(process).isEmpty() ? judgeForeign(process) : Answer.ALLOW;
+        return TcpSockets.inodesOf(process).isEmpty() ? refuseUnwatched(process) : Answer.ALLOW;
     }
 
     @Override
     public Answer judgeForeign(ProcessHandle process) {
-        return forbid(() -> guard.refuseUnwatched(owner, process));
+        return refuseUnwatched(process);
     }
 
-    private static Answer forbid(Runnable refusal) {
+    private Answer refuseUnwatched(ProcessHandle process) {
+        return forbid(() -> refusal.refuseUnwatched(owner, process));
+    }
+
+    private static Answer forbid(Runnable refuse) {
         try {
-            refusal.run();
+            refuse.run();
         } catch (Cli.Exit _) {
             // The guard throws it again in the threads of the run.
         }

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -45,11 +44,11 @@ final class ConnectionGuard implements ConnectionGate.Guard {
     private final List<? extends Guarded> companions;
     private final Map<Guarded, ConnectionGate> gates = new ConcurrentHashMap<>();
     private final Map<Guarded, ConnectionWatch> watches = new HashMap<>();
-    private final Set<Guarded> withHeldKafkaClient = ConcurrentHashMap.newKeySet();
     private final Set<Integer> downloadPorts = ConcurrentHashMap.newKeySet();
     private final Set<Guarded> checkedAtFetch = ConcurrentHashMap.newKeySet();
     private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
     private final AppSetup setup;
+    final Refusal refusal;
     private final ShortConnections shortConnections = new ShortConnections(TcpSockets.includingClosed());
 
     /** A forwarder connects to its target only after it has accepted a client, so these get a second look. */
@@ -58,8 +57,6 @@ final class ConnectionGuard implements ConnectionGate.Guard {
     private final Set<InetSocketAddress> checkedShortServers = new HashSet<>();
     private final Set<InetSocketAddress> usedServers = ConcurrentHashMap.newKeySet();
     private volatile boolean hasInputBegun;
-    private volatile Optional<String> refusedAddress = Optional.empty();
-    private volatile Optional<Cli.Exit> refusal = Optional.empty();
 
     /** Both lists must be thread-safe, and may grow later. */
     ConnectionGuard(
@@ -71,6 +68,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
         this.policy = policy;
         this.instances = instances;
         this.companions = companions;
+        refusal = new Refusal(policy, this::owners);
         areConnectionsVisible = setup.launcher().areConnectionsVisible();
     }
 
@@ -81,7 +79,8 @@ final class ConnectionGuard implements ConnectionGate.Guard {
             return ProcessTree.Starter.PLAIN;
         }
 
-        ConnectionGate gate = new ConnectionGate(this, policy, owner);
+        ConnectionGate gate = new ConnectionGate(this, refusal, policy, owner);
+        Optional.ofNullable(gates.get(owner)).ifPresent(gate::continueFrom);
         gates.put(owner, gate);
         return new FilteredStart(gate);
     }
@@ -94,19 +93,8 @@ final class ConnectionGuard implements ConnectionGate.Guard {
         return Optional.ofNullable(gates.get(owner)).filter(condition).isPresent();
     }
 
-    @Override
-    public void onKafkaClientHeld(Guarded owner) {
-        withHeldKafkaClient.add(owner);
-    }
-
-    /** A launcher may hand the program to a daemon that was already running, as Gradle and Docker Compose do. */
     private boolean isHeld(Guarded owner) {
-        boolean hasEscaped = owner.hasKafkaConnection() && !withHeldKafkaClient.contains(owner);
-        return hasGate(owner, ConnectionGate::seesEveryConnection) && !hasEscaped;
-    }
-
-    private boolean isKnownToBeHeld(Guarded owner) {
-        return isHeld(owner) && (withHeldKafkaClient.contains(owner) || hasGate(owner, ConnectionGate::servesAnyPort));
+        return hasGate(owner, ConnectionGate::holdsProgram);
     }
 
     /** A restarted application may have stored records, so it may use only the kinds of servers that it did before. */
@@ -145,7 +133,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
     /** Checks the servers in the programs' settings, unless the kernel asks before each of their connections. */
     synchronized void inspectSettings() {
         for (Guarded owner : owners()) {
-            if (isKnownToBeHeld(owner)) {
+            if (hasGate(owner, ConnectionGate::isKnownToHoldProgram)) {
                 continue;
             }
 
@@ -158,7 +146,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
                             .ifPresent(address -> sources.putIfAbsent(address, Cli.printable(source))));
             if (!sources.isEmpty()) {
                 String places = sources.values().stream().distinct().collect(joining(" and "));
-                refuse(
+                refusal.refuse(
                         owner.subject() + " was refused its input, because its settings (" + places + ") lead to ",
                         sources.keySet());
             }
@@ -216,7 +204,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
                 .filter(server -> policy.findForwarder(server).isPresent() && !isHarmless(server))
                 .toList();
         if (!forwarded.isEmpty()) {
-            refuse("The application was killed, because it or a companion connected to ", forwarded);
+            refusal.refuse("The application was killed, because it or a companion connected to ", forwarded);
         }
         if (!hasInputBegun || mayMissShortConnections()) {
             checkShortConnections();
@@ -230,7 +218,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
         suspects.stream().filter(checkedShortServers::add).forEach(policy::findForwarder);
         suspects.removeIf(server -> !policy.isRemote(server) || policy.accessTo(server, true) == Access.ALLOWED);
         if (!suspects.isEmpty()) {
-            refuse(
+            refusal.refuse(
                     "The application was killed, because a connection that was too short to show its program went to ",
                     suspects);
         }
@@ -281,9 +269,7 @@ final class ConnectionGuard implements ConnectionGate.Guard {
     }
 
     void requireNoRefusal() {
-        if (refusal.isPresent()) {
-            throw refusal.get();
-        }
+        refusal.requireNone();
     }
 
     /** Returns nothing while the owner's gate is enough. */
@@ -344,57 +330,12 @@ final class ConnectionGuard implements ConnectionGate.Guard {
                 })
                 .toList();
         if (!refused.isEmpty()) {
-            refuse(owner.subject() + " was killed, because it connected to ", refused);
+            refusal.refuse(owner.subject() + " was killed, because it connected to ", refused);
         }
-    }
-
-    /** Kills all programs, and throws the refusal, whose message continues the given words with the servers. */
-    @Override
-    public synchronized void refuse(String beginning, Collection<InetSocketAddress> servers) {
-        requireNoRefusal();
-
-        List<String> addresses = servers.stream()
-                .map(server -> ServerAddress.of(server).toString().replaceFirst(":0$", ":PORT"))
-                .toList();
-        String forwarding = servers.stream()
-                .filter(policy::isRemote)
-                .flatMap(server -> policy.findForwarder(server).stream()
-                        .map(process -> ". Port " + server.getPort() + " is forwarded by " + Cli.printable(process)))
-                .collect(joining());
-        String problem = servers.stream().anyMatch(policy::isRemote)
-                ? ". Made-up records must not reach another machine that you haven't named. Use a local server instead."
-                : ", which looks like another Kafka cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP.";
-        String options = addresses.stream()
-                .map(address -> "--allow-address " + (address.startsWith("[") ? "'" + address + "'" : address))
-                .collect(joining(" "));
-        Cli.Exit exit = new Cli.Exit(
-                Cli.REFUSED,
-                beginning + String.join(" and ", addresses) + forwarding + problem
-                        + " If the connection is intended, add " + options + ".");
-
-        refusedAddress = Optional.of(addresses.get(0));
-        killAll(exit);
-    }
-
-    @Override
-    public synchronized void refuseUnwatched(Guarded owner, ProcessHandle process) {
-        requireNoRefusal();
-        refusedAddress = Optional.of("unknown");
-        killAll(new Cli.Exit(
-                Cli.REFUSED,
-                owner.subject() + " was killed, because crash-test can't see where its process " + process.pid()
-                        + " connects. A 32-bit or protected program hides that. Check that it uses only test servers,"
-                        + " and add --allow-unwatched."));
-    }
-
-    private void killAll(Cli.Exit exit) {
-        refusal = Optional.of(exit);
-        owners().forEach(Guarded::killForGood);
-        throw exit;
     }
 
     /** Lists the servers that the application has used besides the proxy, such as its database. */
     Entry.Connections toEntry() {
-        return new Entry.Connections(areConnectionsVisible, List.copyOf(otherAddresses), refusedAddress);
+        return new Entry.Connections(areConnectionsVisible, List.copyOf(otherAddresses), refusal.address());
     }
 }

@@ -110,7 +110,7 @@ final class FirstRecords {
 
     private void refuseIfAny(List<InetSocketAddress> servers) {
         if (!servers.isEmpty()) {
-            guard.refuse(
+            guard.refusal.refuse(
                     "The application was killed, because its input was followed by a short connection to ", servers);
         }
     }

@@ -177,7 +177,8 @@ class ConnectionGateTest {
         Process hidden = new ProcessBuilder("true").start();
         hidden.waitFor();
 
-        var answer = new ConnectionGate(session.guard, session.policy, session.instance).judgeHidden(hidden.toHandle());
+        var answer = new ConnectionGate(session.guard, session.guard.refusal, session.policy, session.instance)
+                .judgeHidden(hidden.toHandle());
 
         assertEquals(ConnectJudge.Answer.FORBID, answer);
         assertEquals(Optional.of("unknown"), session.guard.toEntry().foreignCluster());

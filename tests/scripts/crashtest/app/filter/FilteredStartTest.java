@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -19,7 +20,9 @@ import support.TestCluster;
 
 @EnabledOnOs(value = OS.LINUX, disabledReason = "Only Linux has the filter.")
 class FilteredStartTest {
-    /** The script connects before and after its parent dies. It can't start programs then, so it uses only built-ins. */
+    /**
+     * The script connects before and after its parent dies. It can't start programs then, so it uses only built-ins.
+     */
     private static final String APPLICATION = """
         connect() { (exec 3<>/dev/tcp/127.0.0.1/$1) 2>/dev/null; echo $? >"$2"; }
         connect "$1" before
@@ -57,7 +60,7 @@ class FilteredStartTest {
 
     @Test
     void anApplicationCannotConnectOnceItsSupervisorHasBeenKilled(@TempDir Path directory) throws Exception {
-        try (var server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+        try (var server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             server.configureBlocking(false);
             List<String> command = new ArrayList<>(ChildArchive.java());
             command.addAll(List.of(

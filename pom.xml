@@ -135,7 +135,7 @@
     <dependency>
       <groupId>io.get-coursier</groupId>
       <artifactId>interface</artifactId>
-      <version>1.0.30</version>
+      <version>1.0.31</version>
       <scope>compile</scope>
     </dependency>
     <dependency>

@@ -25,7 +25,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
+      - uses: stCarolas/setup-maven@v5.1
         with:
           maven-version: 3.10.3
       - uses: actions/setup-node@v7

@@ -21,7 +21,7 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: stCarolas/setup-maven@v5
+      - uses: stCarolas/setup-maven@v5.1
         with:
           maven-version: 3.10.3
       - run: mvn --batch-mode package

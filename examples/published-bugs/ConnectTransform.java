@@ -3,7 +3,8 @@
 //DEPS org.apache.kafka:connect-runtime:${version:3.8.1}
 //DEPS org.apache.kafka:connect-file:${version:3.8.1}
 //DEPS org.apache.kafka:connect-api:${version:3.8.1}
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 //FILES META-INF/services/org.apache.kafka.connect.transforms.Transformation=connect-transformation.txt
 

@@ -3,7 +3,8 @@
 //DEPS org.apache.flink:flink-connector-kafka:${version:3.2.0-1.19}
 //DEPS org.apache.flink:flink-connector-base:${flink:1.19.3}
 //DEPS org.apache.flink:flink-clients:${flink:1.19.3}
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
 import java.util.Map;

@@ -2,7 +2,7 @@
 //JAVA 25+
 //DEPS org.apache.camel:camel-main:4.22.3
 //DEPS org.apache.camel:camel-kafka:4.22.3
-//DEPS org.slf4j:slf4j-simple:2.0.17
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
 import java.util.List;

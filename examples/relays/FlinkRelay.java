@@ -3,7 +3,8 @@
 //DEPS org.apache.flink:flink-connector-kafka:5.0.0-2.2
 //DEPS org.apache.flink:flink-connector-base:2.2.1
 //DEPS org.apache.flink:flink-clients:2.2.1
-//DEPS org.slf4j:slf4j-simple:1.7.36
+//DEPS org.slf4j:slf4j-api:2.0.20
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
 import java.util.Map;

@@ -5,7 +5,7 @@
 //DEPS io.micronaut:micronaut-inject-java:4.10.15
 //DEPS io.micronaut:micronaut-jackson-databind:4.10.15
 //DEPS io.micronaut:micronaut-messaging:4.10.15
-//DEPS org.slf4j:slf4j-simple:2.0.17
+//DEPS org.slf4j:slf4j-simple:2.0.20
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 // Newer compilers run Micronaut's annotation processor only with this option.
 //JAVAC_OPTIONS -proc:full

@@ -2,7 +2,7 @@
 //JAVA 25+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS org.apache.avro:avro:1.12.2
-//DEPS org.springframework.cloud:spring-cloud-stream-schema-registry-client:4.0.5
+//DEPS org.springframework.cloud:spring-cloud-stream-schema-registry-client:4.3.0
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

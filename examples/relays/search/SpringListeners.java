@@ -1,6 +1,6 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 25+
-//DEPS org.springframework.boot:spring-boot-starter-kafka:4.1.3
+//DEPS org.springframework.boot:spring-boot-starter-kafka:4.2.1
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dlogging.level.root=warn
 //RUNTIME_OPTIONS -Dspring.kafka.consumer.group-id=relay -Dspring.kafka.consumer.auto-offset-reset=earliest
 

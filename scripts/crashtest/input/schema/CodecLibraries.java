@@ -1,4 +1,4 @@
-//DEPS io.get-coursier:interface:1.0.30
+//DEPS io.get-coursier:interface:1.0.31
 //RESOURCES codecs/=../../codecs/[A-Z]*.java
 
 package scripts.crashtest.input.schema;

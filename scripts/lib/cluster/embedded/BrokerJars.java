@@ -1,4 +1,4 @@
-//DEPS io.get-coursier:interface:1.0.30
+//DEPS io.get-coursier:interface:1.0.31
 
 package scripts.lib.cluster.embedded;
 

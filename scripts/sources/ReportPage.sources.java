@@ -29,6 +29,7 @@
 //FILES report/panels.js=../lib/analysis/report/web/panels.js
 //FILES report/pen.js=../lib/analysis/report/web/pen.js
 //FILES report/percentiles.js=../lib/analysis/report/web/percentiles.js
+//FILES report/pointer.js=../lib/analysis/report/web/pointer.js
 //FILES report/state.js=../lib/analysis/report/web/state.js
 //FILES report/tables.js=../lib/analysis/report/web/tables.js
 //FILES report/text.js=../lib/analysis/report/web/text.js

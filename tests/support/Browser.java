@@ -16,19 +16,8 @@ import org.opentest4j.TestAbortedException;
 public class Browser implements Closeable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** Returns an element's center, and cancels the next click unless it hits that element. */
-    private static final String AIM_CLICK = """
+    private static final String FIND_CENTER = """
         const element = document.querySelector(arguments[0]);
-        window.hasClickHit = false;
-        window.clickGuard = new AbortController();
-        addEventListener('click', event => {
-          hasClickHit = element.contains(event.target);
-          if (!hasClickHit) {
-            event.preventDefault();
-            event.stopImmediatePropagation();
-          }
-        }, { capture: true, once: true, signal: clickGuard.signal });
-
         element.scrollIntoView({ block: 'center' });
         const { x, y, width, height } = element.getBoundingClientRect();
         return [x + width / 2, y + height / 2];
@@ -198,13 +187,22 @@ public class Browser implements Closeable {
         mouse("mouseReleased", x1, y, 0);
     }
 
-    /** Clicks the first matching element. A live page can move under the pointer, so a miss is repeated. */
-    public void click(String selector) throws Exception {
-        TestCluster.await("a click on " + selector, () -> {
-            List<?> center = (List<?>) js(AIM_CLICK, selector);
-            click(((Number) center.get(0)).doubleValue(), ((Number) center.get(1)).doubleValue());
-            return js("clickGuard.abort(); return hasClickHit").equals(true);
+    /** Moves the pointer until it is over the first matching element, as a user does, and returns its position. */
+    public double[] pointAt(String selector) throws Exception {
+        double[] position = new double[2];
+        TestCluster.await("the pointer over " + selector, () -> {
+            List<?> center = (List<?>) js(FIND_CENTER, selector);
+            Arrays.setAll(position, i -> ((Number) center.get(i)).doubleValue());
+            moveTo(position[0], position[1]);
+            return js("return document.querySelector(arguments[0]).matches(':hover')", selector)
+                    .equals(true);
         });
+        return position;
+    }
+
+    public void click(String selector) throws Exception {
+        double[] position = pointAt(selector);
+        click(position[0], position[1]);
     }
 
     public void key(String key) throws IOException {

@@ -43,6 +43,7 @@ public final class ReportPage {
             "text",
             "model",
             "markers",
+            "pointer",
             "panels",
             "pen",
             "panels-ruler",

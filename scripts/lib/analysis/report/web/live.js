@@ -15,7 +15,7 @@ class Connection {
     document.addEventListener('visibilitychange', () => this.loadIfSeen());
     setInterval(() => {
       this.show();
-      showLiveStatus();
+      holdingPointedRow(showLiveStatus);
     }, 500);
     this.listen();
     this.show();
@@ -33,7 +33,7 @@ class Connection {
       heardAt = Date.now();
       knownUntil = heardAt;
       hasServerStopped = true;
-      showNew(JSON.parse(event.data));
+      holdingPointedRow(() => showNew(JSON.parse(event.data)));
       this.show();
     });
     source.onerror = () => {
@@ -70,7 +70,7 @@ class Connection {
         location.reload(); // the run's first step has said its language
         return;
       }
-      showNew(loaded);
+      holdingPointedRow(() => showNew(loaded));
     } catch {
       // The next change, or the next connection, asks again.
     } finally {
@@ -84,6 +84,10 @@ class Connection {
   }
 
   show() {
+    holdingPointedRow(() => this.showState());
+  }
+
+  showState() {
     const isLost = hasLostServer();
     if (isLost !== this.lamp.classList.contains('off')) {
       this.lamp.classList.toggle('off', isLost);

@@ -226,6 +226,7 @@ byId('plots').hidden = false;
 /** @type {HTMLDetailsElement} */ (byId('more')).open = hasSeveralRuns();
 document.body.addEventListener('click', showIncident);
 byId('topics').addEventListener('click', toggleTopic);
+byId('topic-list').addEventListener('mouseleave', () => holdingPointedRow(showTopics));
 byId('topic-filter').addEventListener('input', showTopics);
 addTools();
 build();

@@ -41,7 +41,7 @@ function showTopics() {
   const unhealthy = matches.filter(({ state }) => !['healthy', 'unknown'].includes(state.name));
   const limit = Math.max(MAX_TOPIC_ROWS, unhealthy.length);
   const focusedTopic = document.activeElement?.getAttribute('data-topic');
-  const shown = matches.filter(({ name }, i) => i < limit || name === focusedTopic);
+  const shown = keepOrderUnderPointer(matches, matches.filter(({ name }, i) => i < limit || name === focusedTopic));
   const rows = shown.flatMap(topicRows);
   const notes = [
     overview.outdated || hasLostContact(data.runs[0]) ? translate('web.topics.last-known') : '',
@@ -52,6 +52,19 @@ function showTopics() {
     el('p', { class: 'warn' }, notes.join(' ').trim()),
     paragraph(rows.length ? translate('web.topics.method') : translate('web.topics.none')),
   ]);
+}
+
+/**
+ * While the pointer is over the table, its topics stay in their rows, and further ones are added at the end.
+ * @param {TopicRow[]} matches
+ * @param {TopicRow[]} wanted
+ * @returns {TopicRow[]}
+ */
+function keepOrderUnderPointer(matches, wanted) {
+  const buttons = [...byId('topic-list').querySelectorAll('table:hover [data-topic]')];
+  const byName = new Map(matches.map(topic => [topic.name, topic]));
+  const kept = buttons.flatMap(button => byName.get(button.getAttribute('data-topic') ?? '') ?? []);
+  return [...new Set([...kept, ...wanted])];
 }
 
 /** @param {Event} event */

@@ -186,6 +186,32 @@ class PageInteractionTest {
     }
 
     @Test
+    void theRowUnderThePointerStaysThereWhileTheHeadlineAndTheOrderChange() throws Exception {
+        ReportRun run = new ReportRun("live");
+        WatchedCluster cluster = new WatchedCluster(run, Map.of("audit", ON_FIRST_NODE, "orders", ON_BOTH_NODES));
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            double[] position = browser.pointAt("[data-topic=audit]");
+            String pointed = "return document.elementFromPoint(%s, %s).textContent".formatted(position[0], position[1]);
+            String header = "return document.getElementById('top').offsetHeight";
+
+            for (Port port : List.of(Port.REFUSES, Port.ANSWERS)) {
+                Object heightBefore = browser.js(header);
+                cluster.seeSecondNode(port);
+                TestCluster.await(
+                        "a header of another height", () -> !browser.js(header).equals(heightBefore));
+
+                assertEquals("audit", browser.js(pointed), port.toString());
+            }
+
+            cluster.seeSecondNode(Port.REFUSES);
+            browser.moveTo(0, 0);
+            TestCluster.await(
+                    "the worst topic first", () -> browser.text(".topic button").equals("orders"));
+        }
+    }
+
+    @Test
     void everyStateIsLastKnownAfterTheServerStops() throws Exception {
         ReportRun run = new ReportRun("live");
         new WatchedCluster(run, Map.of("orders", ON_BOTH_NODES));

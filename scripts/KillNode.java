@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 8667135f
+// The formatter notices an edit by this checksum: 8e1c2a19
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -1448,16 +1448,7 @@ public class KillNode implements Callable<Integer> {
             try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
                 state = observer.awaitVoters();
             }
-            List<Node> voters = state.voters();
-            List<Node> brokers = state.brokers();
-
-            // If the voters are unknown, so are the roles of the brokers.
-            Map<Integer, Target> nodes = new TreeMap<>();
-            voters.forEach(voter -> nodes.put(voter.id(), target(voter, "controller")));
-            String nonVoter = voters.isEmpty() ? "" : "broker";
-            for (Node broker : brokers) {
-                nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
-            }
+            Map<Integer, Target> nodes = nodesIn(state);
 
             // Only a dynamic quorum can have a controller without a vote. Otherwise, a silent observer is a former
             // broker.
@@ -1475,6 +1466,21 @@ public class KillNode implements Callable<Integer> {
                 nodes.put(id, target(address, Target.OBSERVER));
             }
             return List.copyOf(nodes.values());
+        }
+
+        /** Returns the voters and the listed brokers by their IDs. */
+        static Map<Integer, Target> nodesIn(ClusterState state) {
+            List<Node> voters = state.voters();
+            List<Node> brokers = state.brokers();
+
+            // If the voters are unknown, so are the roles of the brokers.
+            Map<Integer, Target> nodes = new TreeMap<>();
+            voters.forEach(voter -> nodes.put(voter.id(), target(voter, "controller")));
+            String nonVoter = voters.isEmpty() ? "" : "broker";
+            for (Node broker : brokers) {
+                nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
+            }
+            return nodes;
         }
 
         /**
@@ -2253,6 +2259,11 @@ public class KillNode implements Callable<Integer> {
                     .isPresent();
         }
 
+        /** Returns true if the runtime can't see the node's process, but the quorum has heard from it. */
+        boolean isSeenFetchingIn(ClusterState cluster) {
+            return state == State.UNKNOWN && cluster.seenFetching().contains(id);
+        }
+
         Node toNode() {
             return new Node(id, host, port);
         }
@@ -2514,58 +2525,8 @@ public class KillNode implements Callable<Integer> {
                 obstacle = Optional.of(String.valueOf(e.getCause().getMessage()));
             }
 
-            ImpactModel cluster = modelOf(state, topics);
-            var evidence = new StopEvidence(
-                    cluster,
-                    mismatches,
-                    obstacle.isEmpty() ? topics.partitions() : List.of(),
-                    topics.unclean(),
-                    obstacle.isEmpty() ? findDoubtful(state, brokers, topics) : Set.of(),
-                    topics.unlisted(),
-                    StopEvidence.Survey.NONE);
-            StopForecast forecast = new StopForecast(evidence, failing);
-
-            List<Effect> effects = quorumEffects(state, forecast.after);
-            if (obstacle.isPresent()) {
-                effects.add(Effect.unknown(obstacle.get()));
-            } else {
-                effects.addAll(ForecastText.aboutPartitions(
-                        forecast, topics.partitions().size()));
-                effects.addAll(findGaps(topics, brokers));
-            }
-            if (forecast.reliesOnReplicas && effects.stream().noneMatch(Effect::isHarmful)) {
-                String check = "./jbang health --restart "
-                        + failing.stream().map(String::valueOf).collect(joining(" "));
-                effects.add(Effect.note(
-                        Effect.ASSUMPTION,
-                        "This assumes that the other in-sync replicas work, which '" + check + "' checks."));
-            }
-            return new Plan(
-                    fault,
-                    targets,
-                    effects,
-                    forecast.impacts,
-                    cluster.controller(),
-                    contact.view().clusterId());
-        }
-
-        /**
-         * Returns the brokers that Kafka still counts on, although this client can't use them or they lack metadata.
-         */
-        private Set<Integer> findDoubtful(ClusterState state, BrokerEvidence brokers, TopicEvidence topics) {
-            Set<Integer> doubtful = new TreeSet<>(topics.unlisted());
-            doubtful.addAll(brokers.brokersWhose(
-                    Set.of(SettingsResponse.Outcome.NO_RESPONSE, SettingsResponse.Outcome.OTHER_BROKER)::contains));
-            doubtful.addAll(outOfReach(state));
-            doubtful.addAll(brokers.behindOnMetadata());
-
-            // A running broker may have been unfenced since it was listed.
-            List<Integer> running =
-                    idsOf(node -> !node.isGoneIn(state) && state.running().contains(node.id()));
-            state.brokers().stream()
-                    .filter(broker -> broker.isFenced() && running.contains(broker.id()))
-                    .forEach(broker -> doubtful.add(broker.id()));
-            return doubtful;
+            return new FaultEvidence(known, links, state, brokers.outcomes(), mismatches, topics, obstacle)
+                    .plan(fault, targets, contact.view().clusterId());
         }
 
         /** Returns the brokers whose ports have failed, although the cluster still counts them as running. */
@@ -2573,74 +2534,7 @@ public class KillNode implements Callable<Integer> {
             return idsOf(node -> node.isBroker()
                     && node.state() == Target.State.UNKNOWN
                     && node.isGoneIn(state)
-                    && (isFetching(node, state) || state.running().contains(node.id())));
-        }
-
-        private static boolean isFetching(Target node, ClusterState state) {
-            return node.state() == Target.State.UNKNOWN && state.seenFetching().contains(node.id());
-        }
-
-        private List<Effect> quorumEffects(ClusterState state, ImpactModel after) {
-            List<Effect> effects = new ArrayList<>();
-            effects.add(
-                    switch (state.status()) {
-                        case DENIED -> Effect.harm("quorum-denied", Effect.QUORUM_DENIED);
-                        case NOT_SHOWN, UNKNOWN, FAILED ->
-                            Effect.harm(
-                                    "quorum-unknown",
-                                    "The quorum is unknown, because the active controller didn't respond.");
-                        case ACTIVE, NO_LEADER, LOST, UNSUPPORTED -> ForecastText.aboutQuorum(after);
-                    });
-            if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
-                effects.add(Effect.note("links-unknown", "The links between the remaining nodes can't be checked."));
-            }
-            return effects;
-        }
-
-        /** Says what the forecast of the partitions couldn't see. */
-        private static List<Effect> findGaps(TopicEvidence topics, BrokerEvidence brokers) {
-            List<Effect> gaps = new ArrayList<>();
-            if (topics.hiddenCount() > 0) {
-                String sentence = "The impact on " + Phrases.countOf(topics.hiddenCount(), "topic")
-                        + " is unknown, because the principal lacks DESCRIBE.";
-                gaps.add(Effect.harm("hidden", sentence, topics.hiddenCount()));
-            }
-            if (!brokers.brokersWhose(outcome -> outcome != SettingsResponse.Outcome.READ)
-                    .isEmpty()) {
-                gaps.add(Effect.note(
-                        "defaults-unknown",
-                        "A broker may have a higher min ISR or other listeners, because its settings couldn't"
-                                + " be read."));
-            }
-            if (!topics.outsideSharedIsrs().containsAll(brokers.behindOnMetadata())
-                    && !topics.partitions().isEmpty()) {
-                gaps.add(Effect.note(
-                        "outdated", "The ISRs may be outdated, because a broker is behind on the metadata."));
-            }
-            return gaps;
-        }
-
-        /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
-        private ImpactModel modelOf(ClusterState state, TopicEvidence topics) {
-            var faults = links.orElse(ImpactModel.LinkFaults.NONE);
-            List<Integer> voters = idsOf(Target::isVoter);
-            List<Integer> gone = idsOf(node -> node.isGoneIn(state) && !isFetching(node, state));
-            Set<Integer> down = new TreeSet<>(gone);
-            state.brokers().stream().filter(Node::isFenced).forEach(broker -> down.add(broker.id()));
-            return switch (state.status()) {
-                case ACTIVE -> {
-                    // An isolated broker doesn't know that it is fenced, but the others no longer have it in their
-                    // ISRs.
-                    QuorumSample quorum = state.sample().orElseThrow();
-                    topics.outsideSharedIsrs().stream()
-                            .filter(id -> quorum.replica(id).lastFetchMs() >= 0 && !quorum.isFetching(id))
-                            .forEach(down::add);
-                    yield new ImpactModel(quorum.voterIds(), quorum.caughtUp(), quorum.leader(), gone, down, faults);
-                }
-                case DENIED, UNSUPPORTED, NOT_SHOWN, UNKNOWN, FAILED ->
-                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, down, faults);
-                case NO_LEADER, LOST -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, down, faults);
-            };
+                    && (node.isSeenFetchingIn(state) || state.running().contains(node.id())));
         }
 
         private List<Integer> idsOf(Predicate<Target> condition) {
@@ -2667,10 +2561,190 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /**
+     * What the {@link Planner} has seen of the cluster. This turns it into a plan, and sends no request.
+     *
+     * @param settings the result of asking each reachable, unfenced broker for its settings
+     * @param obstacle why nothing can be predicted for the partitions, if that is so
+     */
+    record FaultEvidence(
+            List<Target> known,
+            Optional<ImpactModel.LinkFaults> links,
+            ClusterState state,
+            Map<Integer, SettingsResponse.Outcome> settings,
+            List<Mismatch> mismatches,
+            TopicEvidence topics,
+            Optional<String> obstacle) {
+        Plan plan(FaultRequest fault, List<Target> targets, String clusterId) {
+            List<Integer> failing = Target.ids(targets);
+            StopEvidence evidence = toStopEvidence();
+            StopForecast forecast = new StopForecast(evidence, failing);
+
+            List<Effect> effects = quorumEffects(forecast.after);
+            if (obstacle.isPresent()) {
+                effects.add(Effect.unknown(obstacle.get()));
+            } else {
+                effects.addAll(ForecastText.aboutPartitions(
+                        forecast, topics.partitions().size()));
+                effects.addAll(findGaps());
+            }
+            if (forecast.reliesOnReplicas && effects.stream().noneMatch(Effect::isHarmful)) {
+                String check = "./jbang health --restart "
+                        + failing.stream().map(String::valueOf).collect(joining(" "));
+                effects.add(Effect.note(
+                        Effect.ASSUMPTION,
+                        "This assumes that the other in-sync replicas work, which '" + check + "' checks."));
+            }
+            return new Plan(
+                    fault,
+                    targets,
+                    effects,
+                    forecast.impacts,
+                    evidence.cluster().controller(),
+                    clusterId);
+        }
+
+        StopEvidence toStopEvidence() {
+            List<SeenBroker> brokers = seeBrokers();
+            return new StopEvidence(
+                    modelOf(brokers),
+                    mismatches,
+                    obstacle.isEmpty() ? topics.partitions() : List.of(),
+                    topics.unclean(),
+                    brokers.stream()
+                            .filter(SeenBroker::isDoubtful)
+                            .map(SeenBroker::id)
+                            .collect(toCollection(TreeSet::new)),
+                    topics.unlisted(),
+                    StopEvidence.Survey.NONE);
+        }
+
+        private List<SeenBroker> seeBrokers() {
+            Map<Integer, SeenBroker> brokers = new TreeMap<>();
+            for (Node broker : state.brokers()) {
+                brokers.put(broker.id(), SeenBroker.listed(broker, portOf(broker.id()), progressOf(broker.id())));
+            }
+            for (PartitionReplicas partition : topics.partitions()) {
+                for (int id : partition.replicas()) {
+                    brokers.computeIfAbsent(
+                            id, _ -> SeenBroker.unlisted(id, topics.unlisted().contains(id), progressOf(id)));
+                }
+            }
+            return List.copyOf(brokers.values());
+        }
+
+        private PortState portOf(int id) {
+            if (isAny(id, node -> node.isGoneIn(state))) {
+                return PortState.CLOSED;
+            } else if (state.portOf(id) == PortState.REJECTS) {
+                return PortState.REJECTS;
+            }
+            return switch (settings.getOrDefault(id, SettingsResponse.Outcome.READ)) {
+                case READ, DENIED, FAILED -> PortState.RESPONDS;
+                case NO_RESPONSE -> PortState.SILENT;
+                case OTHER_BROKER -> PortState.CLOSED;
+            };
+        }
+
+        /** One sample of the quorum has to be enough here, because watching the nodes would delay the fault. */
+        private Progress progressOf(int id) {
+            if (isAny(id, node -> node.state() != Target.State.UNKNOWN && !node.isRunning())) {
+                return Progress.SILENT;
+            } else if (state.activeQuorum().isEmpty()) {
+                boolean hasStopped = state.status().isLeaderless() && state.portOf(id) == PortState.CLOSED;
+                return hasStopped ? Progress.SILENT : Progress.UNKNOWN;
+            } else if (state.running().contains(id) || isAny(id, node -> node.isSeenFetchingIn(state))) {
+                return isBehind(id) ? Progress.BEHIND : Progress.CAUGHT_UP;
+            }
+            return isBehind(id) || isAny(id, node -> node.isGoneIn(state)) ? Progress.SILENT : Progress.UNKNOWN;
+        }
+
+        /** A new leader hasn't heard from any broker yet, so only an old time counts. */
+        private boolean isBehind(int id) {
+            return state.activeQuorum()
+                    .filter(sample -> sample.brokerReplica(id).lastCaughtUpMs() >= 0
+                            && !sample.isRecent(sample.brokerReplica(id).lastCaughtUpMs()))
+                    .isPresent();
+        }
+
+        private boolean isAny(int id, Predicate<Target> condition) {
+            return idsOf(condition).contains(id);
+        }
+
+        private List<Effect> quorumEffects(ImpactModel after) {
+            List<Effect> effects = new ArrayList<>();
+            effects.add(
+                    switch (state.status()) {
+                        case DENIED -> Effect.harm("quorum-denied", Effect.QUORUM_DENIED);
+                        case NOT_SHOWN, UNKNOWN, FAILED ->
+                            Effect.harm(
+                                    "quorum-unknown",
+                                    "The quorum is unknown, because the active controller didn't respond.");
+                        case ACTIVE, NO_LEADER, LOST, UNSUPPORTED -> ForecastText.aboutQuorum(after);
+                    });
+            if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
+                effects.add(Effect.note("links-unknown", "The links between the remaining nodes can't be checked."));
+            }
+            return effects;
+        }
+
+        /** Says what the forecast of the partitions couldn't see. */
+        private List<Effect> findGaps() {
+            List<Effect> gaps = new ArrayList<>();
+            if (topics.hiddenCount() > 0) {
+                String sentence = "The impact on " + Phrases.countOf(topics.hiddenCount(), "topic")
+                        + " is unknown, because the principal lacks DESCRIBE.";
+                gaps.add(Effect.harm("hidden", sentence, topics.hiddenCount()));
+            }
+            if (settings.values().stream().anyMatch(outcome -> outcome != SettingsResponse.Outcome.READ)) {
+                gaps.add(Effect.note(
+                        "defaults-unknown",
+                        "A broker may have a higher min ISR or other listeners, because its settings couldn't"
+                                + " be read."));
+            }
+            if (!topics.outsideSharedIsrs()
+                            .containsAll(settings.keySet().stream()
+                                    .filter(this::isBehind)
+                                    .toList())
+                    && !topics.partitions().isEmpty()) {
+                gaps.add(Effect.note(
+                        "outdated", "The ISRs may be outdated, because a broker is behind on the metadata."));
+            }
+            return gaps;
+        }
+
+        /** If the quorum can't be described, the forecast for the partitions assumes that it holds. */
+        private ImpactModel modelOf(List<SeenBroker> brokers) {
+            var faults = links.orElse(ImpactModel.LinkFaults.NONE);
+            List<Integer> voters = idsOf(Target::isVoter);
+            List<Integer> gone = idsOf(node -> node.isGoneIn(state) && !node.isSeenFetchingIn(state));
+            Set<Integer> down = new TreeSet<>(gone);
+            brokers.stream().filter(SeenBroker::isDown).forEach(broker -> down.add(broker.id()));
+            state.brokers().stream().filter(Node::isFenced).forEach(broker -> down.add(broker.id()));
+            return switch (state.status()) {
+                case ACTIVE -> {
+                    // An isolated broker doesn't know that it is fenced, but the others no longer have it in their
+                    // ISRs.
+                    QuorumSample quorum = state.sample().orElseThrow();
+                    topics.outsideSharedIsrs().stream()
+                            .filter(id -> quorum.replica(id).lastFetchMs() >= 0 && !quorum.isFetching(id))
+                            .forEach(down::add);
+                    yield new ImpactModel(quorum.voterIds(), quorum.caughtUp(), quorum.leader(), gone, down, faults);
+                }
+                case DENIED, UNSUPPORTED, NOT_SHOWN, UNKNOWN, FAILED ->
+                    new ImpactModel(List.of(), List.of(), ImpactModel.ZOOKEEPER, gone, down, faults);
+                case NO_LEADER, LOST -> new ImpactModel(voters, voters, ImpactModel.NONE, gone, down, faults);
+            };
+        }
+
+        private List<Integer> idsOf(Predicate<Target> condition) {
+            return Target.ids(known.stream().filter(condition).toList());
+        }
+    }
+
     /** Reads the brokers' settings. The voters' addresses are tried only if the active controller is about to fail. */
     static final class BrokerEvidence {
         private final List<Node> brokers;
-        private final Optional<QuorumSample> active;
         private final QuorumSample quorum;
         private final PortKnocks knocks = new PortKnocks();
         private final Map<Integer, CompletableFuture<SettingsResponse>> responses = new TreeMap<>();
@@ -2678,8 +2752,8 @@ public class KillNode implements Callable<Integer> {
         /** The requests start at once, so that they run while the admin client connects. */
         BrokerEvidence(Clients clients, ClusterState state, List<Node> brokers, List<Integer> failing) {
             this.brokers = brokers;
-            active = state.activeQuorum();
-            quorum = active.filter(sample -> failing.contains(sample.leader()))
+            quorum = state.activeQuorum()
+                    .filter(sample -> failing.contains(sample.leader()))
                     .orElse(new QuorumSample(-1, 0, 0, List.of(), List.of(), List.of()));
             knocks.start(quorum.endpoints());
             for (Node broker : brokers) {
@@ -2722,20 +2796,11 @@ public class KillNode implements Callable<Integer> {
             return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
         }
 
-        /** A new leader hasn't heard from any broker yet, so only an old time counts. */
-        List<Integer> behindOnMetadata() {
-            return responses.keySet().stream()
-                    .filter(id -> active.filter(sample -> sample.replica(id).lastCaughtUpMs() >= 0
-                                    && !sample.isRecent(sample.replica(id).lastCaughtUpMs()))
-                            .isPresent())
-                    .toList();
-        }
-
         /** Call this after {@link #peers}, which waits for the responses. */
-        List<Integer> brokersWhose(Predicate<SettingsResponse.Outcome> outcome) {
-            return responses.keySet().stream()
-                    .filter(id -> outcome.test(responses.get(id).join().outcome()))
-                    .toList();
+        Map<Integer, SettingsResponse.Outcome> outcomes() {
+            Map<Integer, SettingsResponse.Outcome> outcomes = new TreeMap<>();
+            responses.forEach((id, response) -> outcomes.put(id, response.join().outcome()));
+            return outcomes;
         }
     }
 
@@ -4955,6 +5020,24 @@ public class KillNode implements Callable<Integer> {
         /** Returns the leader and the voters that have recently fetched from it. */
         public Set<Integer> followers() {
             return idsOf(voters.stream().filter(voter -> isRecent(voter.lastFetchMs)));
+        }
+
+        public Set<Integer> absentVoters() {
+            return idsOf(voters.stream().filter(voter -> !isRecent(voter.lastFetchMs)));
+        }
+
+        /** If a voter has returned with an empty disk, it fetches as an observer with another directory ID. */
+        public Optional<Replica> replacementOf(int voter) {
+            return observers.stream()
+                    .filter(observer -> observer.id == voter && isRecent(observer.lastFetchMs))
+                    .filter(observer ->
+                            absentVoters().contains(voter) && !observer.directoryId.equals(replica(voter).directoryId))
+                    .findAny();
+        }
+
+        /** A node with a new disk serves as a broker, although its voter is gone. */
+        public Replica brokerReplica(int id) {
+            return replacementOf(id).orElse(replica(id));
         }
 
         /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
@@ -7979,6 +8062,18 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** How a node followed the metadata log while a command watched it. */
+    public enum Progress {
+        /** The node was alive, and has the whole log. */
+        CAUGHT_UP,
+        /** The node was alive, but lacks a part of the log. */
+        BEHIND,
+        /** The node didn't fetch from the active controller. */
+        SILENT,
+        /** The quorum couldn't be watched. */
+        UNKNOWN;
+    }
+
     /**
      * Sends DescribeQuorum. A leader that has lost its majority still responds for some seconds, so a response alone
      * doesn't prove that there is an active controller. {@code QuorumSample} decides that.
@@ -8989,6 +9084,57 @@ public class KillNode implements Callable<Integer> {
 
         private boolean mayBeIn(String text) {
             return !values.isEmpty() && values.values().stream().anyMatch(value -> value.mayBeIn(text));
+        }
+    }
+
+    /**
+     * What a command has seen of one broker. Both health and kill-node decide from it whether a forecast can rely on
+     * it.
+     *
+     * @param port how the broker reacted to this client
+     */
+    public record SeenBroker(int id, Standing standing, PortState port, Progress progress) {
+        /** How the metadata shows a broker. */
+        public enum Standing {
+            UNFENCED,
+
+            /** Before version 4.0, Kafka omits a fenced broker from its list instead. */
+            FENCED,
+
+            /** Kafka counts on the broker, but has no address for this client. */
+            WITHOUT_ADDRESS
+        }
+
+        public static SeenBroker listed(Node node, PortState port, Progress progress) {
+            return new SeenBroker(node.id(), node.isFenced() ? Standing.FENCED : Standing.UNFENCED, port, progress);
+        }
+
+        public static SeenBroker unlisted(int id, boolean isInService, Progress progress) {
+            Standing standing = isInService ? Standing.WITHOUT_ADDRESS : Standing.FENCED;
+            return new SeenBroker(id, standing, PortState.UNKNOWN, progress);
+        }
+
+        /** An isolated broker still responds to clients, and doesn't know that it has been fenced. */
+        private boolean isServing() {
+            boolean isOutdated = progress == Progress.BEHIND || progress == Progress.SILENT;
+            return standing == Standing.UNFENCED && port == PortState.RESPONDS && !isOutdated;
+        }
+
+        /** A failed port proves little, because only this client may be cut off. A fenced broker may have rejoined. */
+        public boolean isDown() {
+            if (standing == Standing.WITHOUT_ADDRESS || port == PortState.REJECTS) {
+                return false;
+            }
+
+            boolean isFenced = standing == Standing.FENCED;
+            return port == PortState.RESPONDS
+                    ? isFenced && progress == Progress.SILENT
+                    : progress == Progress.SILENT || (isFenced && progress == Progress.UNKNOWN);
+        }
+
+        /** Returns true if the broker is neither provably serving nor provably down. */
+        public boolean isDoubtful() {
+            return !isServing() && !isDown();
         }
     }
 

@@ -28,10 +28,28 @@ jobs:
       - run: ./jbang test
 
   rest:
-    name: The linters, the compatibility test, crash-test and the other commands
+    name: The rest of CI (${{ matrix.name }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: crash-test
+            lanes: --only=apps
+          - name: records
+            lanes: --only=records
+          - name: faults
+            lanes: --only=faults
+          - name: the lab and the other clusters
+            lanes: --only=lab --only=screen --only=shell --only=shapes --only=releases
+          - name: Docker
+            lanes: --only=docker
+          - name: no cluster
+            lanes: >-
+              --without=apps --without=records --without=faults --without=lab --without=screen --without=shell
+              --without=shapes --without=releases --without=docker
     uses: ./.github/workflows/ci-run.yml
     with:
-      arguments: --rest --no-skips -v
+      arguments: --rest --no-skips -v ${{ matrix.lanes }}
 
   windows:
     name: A short lab on Windows

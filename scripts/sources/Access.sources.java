@@ -3,6 +3,8 @@
 //FILES META-INF/BCRSA204.RSA=../all/BCRSA204.RSA
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/forecast/Impact.java
+//SOURCES ../lib/core/forecast/Progress.java
+//SOURCES ../lib/core/forecast/SeenBroker.java
 //SOURCES ../lib/core/forecast/StopEvidence.java
 //SOURCES ../lib/core/forecast/StopForecast.java
 //SOURCES ../lib/core/kafka/ClusterJudge.java
@@ -39,6 +41,7 @@
 //SOURCES ../lib/steps/killnode/EffectWatch.java
 //SOURCES ../lib/steps/killnode/Embedded.java
 //SOURCES ../lib/steps/killnode/External.java
+//SOURCES ../lib/steps/killnode/FaultEvidence.java
 //SOURCES ../lib/steps/killnode/FaultRequest.java
 //SOURCES ../lib/steps/killnode/ForecastText.java
 //SOURCES ../lib/steps/killnode/Injector.java

@@ -78,7 +78,6 @@
 //SOURCES ../lib/cluster/health/PartitionEvidence.java
 //SOURCES ../lib/cluster/health/PartitionQuery.java
 //SOURCES ../lib/cluster/health/PartitionTable.java
-//SOURCES ../lib/cluster/health/Progress.java
 //SOURCES ../lib/cluster/health/QuorumHealth.java
 //SOURCES ../lib/cluster/health/QuorumObservation.java
 //SOURCES ../lib/cluster/health/QuorumQuery.java

@@ -38,7 +38,6 @@
 //SOURCES ../lib/cluster/health/PartitionEvidence.java
 //SOURCES ../lib/cluster/health/PartitionQuery.java
 //SOURCES ../lib/cluster/health/PartitionTable.java
-//SOURCES ../lib/cluster/health/Progress.java
 //SOURCES ../lib/cluster/health/QuorumHealth.java
 //SOURCES ../lib/cluster/health/QuorumObservation.java
 //SOURCES ../lib/cluster/health/QuorumQuery.java
@@ -58,6 +57,8 @@
 //SOURCES ../lib/core/connection/OffsetRequests.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/forecast/Impact.java
+//SOURCES ../lib/core/forecast/Progress.java
+//SOURCES ../lib/core/forecast/SeenBroker.java
 //SOURCES ../lib/core/forecast/StopEvidence.java
 //SOURCES ../lib/core/forecast/StopForecast.java
 //SOURCES ../lib/core/kafka/AffectedPartition.java

@@ -26,6 +26,7 @@ import scripts.common.connection.ReachTest;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.steps.watchisr.Snapshot;
+import support.Inconclusive;
 import support.Repository;
 import support.TestCluster;
 
@@ -34,9 +35,6 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
-
-    /** A busy cluster may elect a new leader between two runs, so a difference counts only if it recurs. */
-    private static final int ATTEMPTS = 3;
 
     /** The test runner truncates a longer failure message. */
     private static final int MAX_LINES_IN_MESSAGE = 100;
@@ -135,21 +133,34 @@ class CompatibilityTest {
 
         List<Difference> differences = new ArrayList<>();
         for (Case testCase : cases) {
-            differences.addAll(recurringDifferences(situation, testCase));
+            differences.addAll(Inconclusive.ask(testCase.toString(), () -> compare(situation, testCase)));
         }
         assertNone(situation, differences);
     }
 
-    private List<Difference> recurringDifferences(Situation situation, Case testCase) throws Exception {
-        List<Difference> recurring = intended.unintended(comparison.compare(situation, testCase, placeholders));
-        for (int attempt = 2; attempt <= ATTEMPTS && !recurring.isEmpty(); attempt++) {
+    /** If a busy cluster changes its leaders between the two runs, their differences say nothing about the code. */
+    private List<Difference> compare(Situation situation, Case testCase) throws Exception {
+        List<Long> before = readLeadership(situation);
+        List<Difference> differences = intended.unintended(comparison.compare(situation, testCase, placeholders));
+        if (!differences.isEmpty() && !readLeadership(situation).equals(before)) {
             establish(situation);
-            List<String> locations = intended.unintended(comparison.compare(situation, testCase, placeholders)).stream()
-                    .map(Difference::location)
-                    .toList();
-            recurring.removeIf(difference -> !locations.contains(difference.location()));
+            throw new Inconclusive("the cluster changed meanwhile\n" + differences);
         }
-        return recurring;
+        return differences;
+    }
+
+    /** Returns the quorum's epoch, followed by the IDs of the brokers that aren't fenced. */
+    private static List<Long> readLeadership(Situation situation) throws Exception {
+        if (situation == Situation.NO_CLUSTER) {
+            return List.of();
+        }
+
+        try (Admin admin = TestCluster.admin()) {
+            long epoch = admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch();
+            Stream<Long> brokers =
+                    admin.describeCluster().nodes().get().stream().map(node -> (long) node.id());
+            return Stream.concat(Stream.of(epoch), brokers.sorted()).toList();
+        }
     }
 
     private void assertNone(Situation situation, List<Difference> differences) {

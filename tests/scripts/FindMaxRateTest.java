@@ -22,6 +22,7 @@ import scripts.lib.steps.perftest.LoadSummary;
 import scripts.lib.steps.perftest.ObjectiveParser;
 import scripts.lib.steps.perftest.PerfVerdictTest;
 import scripts.lib.steps.perftest.TestLoads;
+import support.Inconclusive;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -80,7 +81,6 @@ class FindMaxRateTest {
         return TestLoads.stubbed(producer, null);
     }
 
-    /** A busy machine may take no sample at the right time, so the load is repeated until it does. */
     @Test
     void theBacklogCountsRecordsThatAreDueButNotAcknowledged() throws Exception {
         int rate = 1000;
@@ -93,13 +93,19 @@ class FindMaxRateTest {
         };
         configured(find, SEARCH);
 
-        TestCluster.await("a sample of the growing backlog", () -> {
+        Inconclusive.ask("a sample of the growing backlog", () -> {
             FindMaxRate.Loaded loaded = find.load(rate, Duration.ofSeconds(1));
             assertEquals(800, loaded.steady().response().getTotalCount(), "The first fifth is the warm-up.");
 
-            return loaded.backlog().stream()
-                    .filter(sample -> sample.records() > acknowledged)
-                    .anyMatch(sample -> Math.abs(sample.seconds() * rate - acknowledged - sample.records()) <= 1);
+            // The difference between the due records and the backlog is the number of acknowledged ones.
+            var finished = loaded.backlog().stream()
+                    .mapToDouble(sample -> sample.seconds() * rate - sample.records())
+                    .summaryStatistics();
+            assertTrue(finished.getMin() >= -1 && finished.getMax() <= acknowledged + 1, finished.toString());
+            if (finished.getMax() < acknowledged - 1) {
+                throw new Inconclusive("the machine took no sample after the acknowledgments");
+            }
+            return loaded;
         });
     }
 

@@ -142,22 +142,6 @@ public final class PlantedStates {
         return inParallel(states, state -> () -> faultsIn(state, check));
     }
 
-    /**
-     * Serves a check that compares separate observations. On a busy machine, a broker can seem silent in only one of
-     * them, so a state with faults is checked again, without the load of the other states.
-     */
-    public static List<String> findRecurringFaults(List<State> states, Check check) throws Exception {
-        List<State> suspects =
-                inParallel(states, state -> () -> faultsIn(state, check).isEmpty() ? List.of() : List.of(state));
-
-        List<String> faults = new ArrayList<>();
-        for (State state : suspects) {
-            System.err.println("Checking this state again, because it had faults: " + state);
-            faults.addAll(faultsIn(state, check));
-        }
-        return faults;
-    }
-
     private static List<String> faultsIn(State state, Check check) throws Exception {
         try (PlantedBrokers brokers = state.start()) {
             return check.findFaults(brokers).stream()

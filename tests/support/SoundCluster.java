@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -20,6 +19,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import scripts.Health;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
 
 /**
  * Requires health to raise no false alarm on a cluster that is known to be sound. The fixtures that start clusters call
@@ -28,11 +28,8 @@ import scripts.lib.core.cli.Cli;
  * @param clientFile the properties of a principal that may describe everything
  */
 public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
-    private static final int ATTEMPTS = 3;
-    private static final int MAX_VOTER_LAG_MS = 1_500;
-
-    /** On a busy machine, a sound node really can fall behind for a moment. No other finding gets a second attempt. */
-    private static final Set<String> PASSING_FAULTS =
+    /** On a busy machine, a sound node really can fall behind for a moment, which causes these findings. */
+    private static final Set<String> EFFECTS_OF_LAG =
             Set.of("lagging-voter", "absent-voter", "absent-broker", "silent-broker", "fenced-broker");
 
     public SoundCluster(String bootstrap) {
@@ -41,12 +38,10 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
 
     /** Waits until Kafka's own admin client finds the cluster settled, and then requires health to agree. */
     public void requireNoProblem() throws Exception {
-        TestCluster.Run run;
-        int attempt = 0;
-        do {
+        TestCluster.Run run = Inconclusive.ask("the health of a sound cluster", () -> {
             awaitSettled();
-            run = health("--json");
-        } while (run.code() != Cli.OK && mayPass(run) && ++attempt < ATTEMPTS);
+            return healthWithoutLag("--json");
+        });
 
         assertEquals(Cli.OK, run.code(), "health raised a false alarm: " + run);
     }
@@ -77,21 +72,25 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
         }
     }
 
-    /** Asks whether a node can restart, and retries if the only obstacle is a node that has briefly fallen behind. */
     public TestCluster.Run askForRestart(int node) throws Exception {
-        TestCluster.Run run;
-        int attempt = 0;
-        do {
-            run = health("--json", "--restart=" + node);
-        } while (run.code() != Cli.OK && mayPass(run) && ++attempt < ATTEMPTS);
-        return run;
+        return Inconclusive.ask("the restart of node " + node, () -> healthWithoutLag("--json", "--restart=" + node));
     }
 
-    private static boolean mayPass(TestCluster.Run run) throws Exception {
-        List<?> faults =
-                run.out().isEmpty() ? List.of() : (List<?>) run.event("health").get("nodeFaults");
-        return !faults.isEmpty()
-                && faults.stream().allMatch(fault -> PASSING_FAULTS.contains(((Map<?, ?>) fault).get("fault")));
+    /** A finding is inconclusive only if Kafka's own admin client saw the same node fall behind meanwhile. */
+    private TestCluster.Run healthWithoutLag(String... options) throws Exception {
+        try (LagWatch watch = new LagWatch(clientProperties())) {
+            TestCluster.Run run = health(options);
+            List<Event> faults = run.code() == Cli.OK || run.out().isEmpty()
+                    ? List.of()
+                    : new Event(run.event("health")).objects("nodeFaults");
+            boolean areExplained = faults.stream()
+                    .allMatch(fault -> EFFECTS_OF_LAG.contains(fault.text("fault", ""))
+                            && watch.hasLagged((int) fault.whole("node")));
+            if (!faults.isEmpty() && areExplained) {
+                throw new Inconclusive("a node really fell behind\n" + run);
+            }
+            return run;
+        }
     }
 
     private static boolean isSettled(Admin admin) throws Exception {
@@ -115,10 +114,8 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
     private static boolean haveVotersCaughtUp(Admin admin) throws Exception {
         try {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            var times = quorum.voters().stream()
-                    .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
-                    .summaryStatistics();
-            return times.getMax() - times.getMin() < MAX_VOTER_LAG_MS;
+            List<Integer> lagging = LagWatch.laggingIn(quorum);
+            return quorum.voters().stream().noneMatch(voter -> lagging.contains(voter.replicaId()));
         } catch (ExecutionException e) {
             // A cluster with ZooKeeper has no voters.
             if (e.getCause() instanceof UnsupportedVersionException) {

@@ -9,6 +9,7 @@ import java.util.Map;
  * The command line of {@code ./jbang test}.
  *
  * @param failsOnSkip whether a skipped test counts as a failure
+ * @param onlyTags the tags of which a test needs one; if there are none, any test is selected
  * @param excludedTags the tags of tests that are left out
  * @param names parts of class or package names; if there are none, all classes are selected
  * @param lane the tag expression of the lane that this JVM runs, or null in the JVM that starts the lanes
@@ -18,12 +19,14 @@ public record TestOptions(
         TestTier tier,
         boolean verbose,
         boolean failsOnSkip,
+        List<String> onlyTags,
         List<String> excludedTags,
         List<String> names,
         String lane,
         ClassQueue classes) {
     static final String LANE = "--lane=";
     static final String CLASSES = "--classes=";
+    private static final String ONLY = "--only=";
     private static final String WITHOUT = "--without=";
 
     private static final Map<String, TestTier> TIERS = Map.of(
@@ -47,6 +50,7 @@ public record TestOptions(
         boolean failsOnSkip = false;
         String lane = null;
         ClassQueue classes = null;
+        List<String> onlyTags = new ArrayList<>();
         List<String> excludedTags = new ArrayList<>();
         List<String> names = new ArrayList<>();
 
@@ -61,6 +65,8 @@ public record TestOptions(
                 verbose = true;
             } else if (arg.equals("--no-skips")) {
                 failsOnSkip = true;
+            } else if (arg.startsWith(ONLY)) {
+                onlyTags.add(knownTag(arg.substring(ONLY.length())));
             } else if (arg.startsWith(WITHOUT)) {
                 excludedTags.add(knownTag(arg.substring(WITHOUT.length())));
             } else if (arg.startsWith(LANE)) {
@@ -77,7 +83,7 @@ public record TestOptions(
         if (tier == null) {
             tier = names.isEmpty() ? TestTier.DEFAULT : TestTier.ALL;
         }
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, classes);
+        return new TestOptions(tier, verbose, failsOnSkip, onlyTags, excludedTags, names, lane, classes);
     }
 
     private static String knownTag(String tag) {
@@ -89,6 +95,6 @@ public record TestOptions(
 
     /** Returns these options for the tests of one lane. */
     public TestOptions inLane(String laneTags) {
-        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, classes);
+        return new TestOptions(tier, verbose, failsOnSkip, onlyTags, excludedTags, names, laneTags, classes);
     }
 }

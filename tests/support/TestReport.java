@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class TestReport {
 
     private final Map<String, TestOutcome> outcomesById = new LinkedHashMap<>();
     private final Map<String, Double> secondsByClass = new TreeMap<>();
+    private final List<String> repetitions = new ArrayList<>();
 
     public TestReport(PrintStream out, boolean verbose, int totalMethods) {
         this.out = out;
@@ -73,6 +75,9 @@ public final class TestReport {
 
     /** Prints a line that is shown only with -v, such as the output of a test. */
     public synchronized void printDetail(String line) {
+        if (line.contains(Inconclusive.MARK)) {
+            repetitions.add(line.substring(line.indexOf(Inconclusive.MARK)));
+        }
         if (verbose) {
             out.println(line);
         }
@@ -117,6 +122,10 @@ public final class TestReport {
                 .forEach(
                         slow -> out.println(String.format(Locale.ROOT, "%7.1f s  %s", slow.getValue(), slow.getKey())));
 
+        if (!repetitions.isEmpty()) {
+            repetitions.forEach(out::println);
+            out.println("Inconclusive answers: " + repetitions.size());
+        }
         withStatus(Status.FAILED).forEach(outcome -> out.println("FAILED " + outcome.name()));
         out.printf(
                 Locale.ROOT,

@@ -42,6 +42,16 @@ class TestReportTest {
     }
 
     @Test
+    void countsTheInconclusiveAnswersOfAllLanes() {
+        String repetition = Inconclusive.MARK + "health (too slow)";
+        readLane(repetition, outcome("a", Status.PASSED).toLine(), TestLane.FINISHED);
+        readLane(repetition, TestLane.FINISHED);
+
+        assertEquals(
+                List.of(repetition, repetition, "Inconclusive answers: 2", "1 passed, 0 failed, 0 skipped"), summary());
+    }
+
+    @Test
     void aLaterOutcomeWithTheSameIdDoesNotHideAFailure() {
         report.add(outcome("engine", Status.FAILED));
         report.add(outcome("engine", Status.PASSED));

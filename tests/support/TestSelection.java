@@ -110,6 +110,9 @@ public final class TestSelection {
     private static List<PostDiscoveryFilter> testFilters(TestOptions options) {
         List<PostDiscoveryFilter> filters = new ArrayList<>();
         filters.add(TagFilter.includeTags(options.tier().tagExpression()));
+        if (!options.onlyTags().isEmpty()) {
+            filters.add(TagFilter.includeTags(options.onlyTags()));
+        }
         options.excludedTags().forEach(tag -> filters.add(TagFilter.excludeTags(tag)));
 
         if (options.lane() != null) {

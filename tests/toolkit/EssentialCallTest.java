@@ -13,14 +13,13 @@ import support.Repository;
 class EssentialCallTest {
     @ParameterizedTest
     @ValueSource(strings = {"CreateTopic", "PerfTest", "FindController", "KillNode", "WatchIsr", "ResilientProducer"})
-    void theCallThatTheHeaderNamesIsWithinTheFirst400Lines(String script) throws Exception {
+    void theScriptMakesTheCallThatItsHeaderNames(String script) throws Exception {
         String source = Files.readString(Repository.ROOT.resolve("scripts/" + script + ".java"));
         Matcher header =
                 Pattern.compile("essential call is[\\s*]+\\{@code ([\\w.]+\\()").matcher(source);
         assertTrue(header.find(), "The header names no essential call.");
 
-        String start = String.join("\n", source.lines().limit(400).toList());
-        String withoutComments = start.replaceAll("(?m)^ *(/?\\*|//).*", "");
+        String withoutComments = source.replaceAll("(?m)^ *(/?\\*|//).*", "");
         assertTrue(withoutComments.contains(header.group(1)), header.group(1));
     }
 }

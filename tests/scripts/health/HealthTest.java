@@ -1,19 +1,24 @@
 package scripts.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -27,6 +32,8 @@ import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.kafka.ClusterNodes;
+import support.LagWatch;
 import support.OwnCluster;
 import support.Repository;
 import support.TestCluster;
@@ -96,8 +103,48 @@ class HealthTest {
         return TestCluster.with(args, "-b", cluster.bootstrap(), "--command-config", config);
     }
 
+    /** Kafka needs seconds to notice a fault, and health must not call the cluster healthy meanwhile. */
     private void kill(String... args) {
         assertSucceeds(KillNode::run, TestCluster.with(args, "--force", "--data-dir=" + dataDir));
+        TestCluster.Run run = TestCluster.run(Health::run, asUser("client"));
+        assertNotEquals(Cli.OK, run.code(), run.toString());
+    }
+
+    /** Waits until Kafka's own admin client shows that exactly these nodes have left the ISRs or the quorum. */
+    private void awaitWithout(Integer... nodes) throws Exception {
+        Set<Integer> absent = Set.of(nodes);
+        Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(asUser("client")));
+        try (Admin admin = common.admin()) {
+            TestCluster.await("a cluster without the nodes " + absent, () -> {
+                try {
+                    return areIsrsWithout(admin, absent) && isQuorumWithout(admin, absent);
+                } catch (ExecutionException e) {
+                    assertInstanceOf(RetriableException.class, e.getCause());
+                    return false;
+                }
+            });
+        }
+    }
+
+    private static boolean areIsrsWithout(Admin admin, Set<Integer> absent) throws Exception {
+        return admin.describeTopics(List.of("orders", "audit")).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition -> {
+                    Set<Integer> expected = new TreeSet<>(ClusterNodes.ids(partition.replicas()));
+                    expected.removeAll(absent);
+                    return expected.isEmpty()
+                            ? partition.leader() == null
+                            : partition.leader() != null
+                                    && expected.equals(Set.copyOf(ClusterNodes.ids(partition.isr())));
+                });
+    }
+
+    private static boolean isQuorumWithout(Admin admin, Set<Integer> absent) throws Exception {
+        QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
+        List<Integer> lagging = LagWatch.laggingIn(quorum);
+        return quorum.voters().stream()
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .allMatch(voter -> lagging.contains(voter) == absent.contains(voter));
     }
 
     private void restore(String... nodes) {
@@ -105,8 +152,8 @@ class HealthTest {
                 KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + dataDir));
     }
 
-    /** Waits until the first line and the exit code of health match the sample for the fault. */
-    private TestCluster.Run awaitExpectedOutput(String fault, String user, String... options) throws Exception {
+    /** Runs health once, and compares its first line and its exit code with the sample for the fault. */
+    private TestCluster.Run assertOutput(String fault, String user, String... options) throws Exception {
         String[] row = Stream.concat(Files.readAllLines(DOCUMENTATION).stream(), FURTHER_SAMPLES.lines())
                 .filter(line -> line.startsWith("| " + fault))
                 .map(line -> line.split(" *\\| *"))
@@ -116,31 +163,26 @@ class HealthTest {
         String expectedExitCode = row[3];
         String expected = expectedExitCode + " " + expectedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
 
-        AtomicReference<TestCluster.Run> lastRun = new AtomicReference<>();
-        try {
-            TestCluster.await(fault, () -> {
-                lastRun.set(TestCluster.run(Health::run, asUser(user, options)));
-                String firstLine = lastRun.get().out().lines().findFirst().orElse("");
-                return expected.equals(lastRun.get().code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT"));
-            });
-        } catch (AssertionError e) {
-            fail("expected: " + expected + "\nbut was: " + lastRun, e);
-        }
-        return lastRun.get();
+        TestCluster.Run run = TestCluster.run(Health::run, asUser(user, options));
+        String firstLine = run.out().lines().findFirst().orElse("");
+        assertEquals(expected, run.code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT"), run.toString());
+        return run;
     }
 
     @Test
     @Order(1)
     void reportsHealthyClusterOnlyWithFullPermissions() throws Exception {
-        assertEquals(1, awaitExpectedOutput("None", "client").out().lines().count());
-        awaitExpectedOutput("The user lacks permissions", "consumer");
+        awaitWithout();
+        assertEquals(1, assertOutput("None", "client").out().lines().count());
+        assertOutput("The user lacks permissions", "consumer");
     }
 
     @Test
     @Order(2)
     void reportsDeadAndPausedVoters() throws Exception {
         kill("13");
-        awaitExpectedOutput("A voter is down", "client");
+        awaitWithout(13);
+        assertOutput("A voter is down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=12")).code());
@@ -151,7 +193,8 @@ class HealthTest {
         restore("13");
 
         kill("13", "--mode=pause");
-        awaitExpectedOutput("A voter is paused", "client");
+        awaitWithout(13);
+        assertOutput("A voter is paused", "client");
         restore("13");
     }
 
@@ -159,17 +202,19 @@ class HealthTest {
     @Order(3)
     void reportsDeadBrokersAndUnsafeRestart() throws Exception {
         kill("2", "--mode=stop");
-        String output = awaitExpectedOutput("One broker is down", "client").out();
+        awaitWithout(2);
+        String output = assertOutput("One broker is down", "client").out();
         assertTrue(output.contains("start node 2") && output.endsWith("\n1 partition is healthy.\n"), output);
 
-        awaitExpectedOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
+        assertOutput("You pass `--restart 1` while broker 2 is down", "client", "--restart=1");
 
         TestCluster.Run run = TestCluster.run(Health::run, asUser("client", "--json"));
         Map<String, Object> event = run.events().get(0);
         assertEquals(6, ((List<?>) event.get("partitionFaults")).size(), run.toString());
 
         kill("1");
-        awaitExpectedOutput("Two brokers are down", "client");
+        awaitWithout(1, 2);
+        assertOutput("Two brokers are down", "client");
     }
 
     /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
@@ -178,11 +223,13 @@ class HealthTest {
     void reportsOfflineLogDirectory() throws Exception {
         Path disk = addLogDir();
         restore("1", "2");
-        awaitExpectedOutput("None", "client");
+        awaitWithout();
+        assertOutput("None", "client");
 
         Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
-        String output = awaitExpectedOutput("A broker has lost one of its disks", "client")
-                .out();
+        awaitWithout(2);
+        String output =
+                assertOutput("A broker has lost one of its disks", "client").out();
         assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
 
         kill("2", "--mode=stop");
@@ -219,7 +266,8 @@ class HealthTest {
     void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {
         editBroker2Config("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
         restore("2", "--no-wait");
-        awaitExpectedOutput("`advertised.listeners` is wrong", "client");
+        awaitWithout();
+        assertOutput("`advertised.listeners` is wrong", "client");
 
         kill("2", "--mode=stop");
         editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + cluster.clientPort(2));
@@ -230,19 +278,21 @@ class HealthTest {
     @Order(6)
     void reportsLeaderlessPartitionAsMostSevere() throws Exception {
         kill("3");
-        String output = awaitExpectedOutput("A partition's only replica is down", "client")
-                .out();
+        awaitWithout(3);
+        String output =
+                assertOutput("A partition's only replica is down", "client").out();
         assertTrue(output.contains("\naudit   0 "), output);
 
         restore("3");
-        awaitExpectedOutput("None", "client");
+        awaitWithout();
+        assertOutput("None", "client");
     }
 
     @Test
     @Order(7)
     void namesControllersToStartWhenQuorumIsLost() throws Exception {
         kill("12", "13");
-        awaitExpectedOutput("Two of three voters are down", "client");
+        assertOutput("Two of three voters are down", "client");
         assertEquals(
                 Cli.REFUSED,
                 TestCluster.run(Health::run, asUser("client", "--restart=1")).code());

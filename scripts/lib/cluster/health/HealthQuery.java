@@ -12,12 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import scripts.lib.core.connection.ClusterChoice;
 import scripts.lib.core.connection.ClusterConnection;
 import scripts.lib.core.connection.ConnectedAdmin;
 import scripts.lib.core.connection.Endpoint;
+import scripts.lib.core.forecast.Progress;
 import scripts.lib.core.kafka.ClusterState;
 import scripts.lib.core.kafka.MinIsrCap;
 import scripts.lib.core.kafka.NodeView;
@@ -52,13 +54,18 @@ public final class HealthQuery {
     /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
     public static ClusterHealth run(ClusterConnection cluster, Set<Integer> restarting, Path dataDir) throws Exception {
         try {
-            return observe(cluster, restarting, dataDir);
+            return observe(
+                    cluster, restarting, dataDir, (snapshot, tools) -> HealthRules.judge(snapshot, restarting, tools));
         } catch (ClusterChoice.Ambiguous e) {
             return ClusterHealth.ofSeparateClusters(AddressSurvey.explain(e, cluster));
         }
     }
 
-    private static ClusterHealth observe(ClusterConnection cluster, Set<Integer> restarting, Path dataDir)
+    static ClusterHealth observe(
+            ClusterConnection cluster,
+            Set<Integer> restarting,
+            Path dataDir,
+            BiFunction<HealthSnapshot, KafkaTools, ClusterHealth> rules)
             throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
         try (ClusterObserver observer = ClusterObserver.open(cluster.clients(), ClusterObserver.Scope.QUORUM)) {
@@ -76,7 +83,7 @@ public final class HealthQuery {
                 HealthQuery query = new HealthQuery(connection, admin, executor, restarting);
                 Nodes nodes = query.queryNodes(new QuorumQuery(connection, observer, admin));
                 return separate.get().isEmpty()
-                        ? HealthRules.judge(query.query(nodes, view, dataDir), restarting, connection.tools())
+                        ? rules.apply(query.query(nodes, view, dataDir), connection.tools())
                         : ClusterHealth.ofSeparateClusters(separate.get());
             } finally {
                 admin.close(Duration.ZERO);

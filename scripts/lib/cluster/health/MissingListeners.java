@@ -11,6 +11,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import scripts.lib.core.connection.Endpoint;
 import scripts.lib.core.connection.NodeClient;
+import scripts.lib.core.forecast.Progress;
 import scripts.lib.core.kafka.ClusterNodes;
 import scripts.lib.core.kafka.NodeView;
 import scripts.lib.core.kafka.PartitionReplicas;

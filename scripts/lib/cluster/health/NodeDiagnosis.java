@@ -1,5 +1,7 @@
 package scripts.lib.cluster.health;
 
+import static java.util.stream.Collectors.toCollection;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,8 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.forecast.Progress;
+import scripts.lib.core.forecast.SeenBroker;
 import scripts.lib.core.kafka.BrokerState;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PortState;
@@ -45,7 +49,6 @@ final class NodeDiagnosis {
     private final Set<Integer> inSharedIsr = new TreeSet<>();
 
     private final List<NodeProblem> problems = new ArrayList<>();
-    private final Set<Integer> uncertain = new TreeSet<>();
     private final List<Unchecked> unchecked = new ArrayList<>();
 
     NodeDiagnosis(Evidence evidence) {
@@ -76,7 +79,20 @@ final class NodeDiagnosis {
 
     /** Returns the brokers that are neither provably serving nor provably down. */
     Set<Integer> uncertainBrokers() {
-        return uncertain;
+        return brokers().stream().filter(id -> see(id).isDoubtful()).collect(toCollection(TreeSet::new));
+    }
+
+    private SeenBroker see(int id) {
+        BrokerStatus broker = listed.get(id);
+        if (broker == null) {
+            boolean isInService = evidence.withoutListener().contains(id) || inSharedIsr.contains(id);
+            return SeenBroker.unlisted(id, isInService, progressOf(id));
+        }
+
+        // Without a quorum, a closed controller port is the only proof that a node doesn't fetch.
+        boolean hasStopped = progressOf(id) == Progress.UNKNOWN
+                && evidence.quorum().downVoters().contains(id);
+        return SeenBroker.listed(broker.node(), broker.response(), hasStopped ? Progress.SILENT : progressOf(id));
     }
 
     List<Unchecked> unchecked() {
@@ -85,7 +101,6 @@ final class NodeDiagnosis {
 
     private void diagnoseListedBroker(BrokerStatus broker) {
         if (broker.response() == PortState.REJECTS) {
-            uncertain.add(broker.id());
             broker.obstacle().ifPresent(kind -> problems.add(new NodeProblem(kind, broker.id(), broker.address())));
             unchecked.add(Unchecked.of("broker " + broker.id(), "the TLS handshake or the authentication failed"));
             return;
@@ -100,9 +115,6 @@ final class NodeDiagnosis {
         }
 
         BrokerState state = BrokerState.of(broker.node().isFenced(), broker.response(), fetchingOf(broker.id()));
-        if (isUncertain(broker, state)) {
-            uncertain.add(broker.id());
-        }
 
         Optional<Kind> kind = switch (state) {
             case SERVING -> diagnoseResponsive(broker);
@@ -139,29 +151,11 @@ final class NodeDiagnosis {
         return hasStopped ? BrokerState.Fetching.NO : BrokerState.Fetching.UNKNOWN;
     }
 
-    /** A forecast needs proof that a broker is down. A fenced one may have been unfenced since it was listed. */
-    private boolean isUncertain(BrokerStatus broker, BrokerState state) {
-        boolean mayFetch = progressOf(broker.id()) != Progress.SILENT;
-        return switch (state) {
-            case SERVING -> false;
-            case UNREACHABLE, STARTING, FENCED -> mayFetch;
-            case SILENT, DEAD ->
-                mayFetch
-                        && !broker.node().isFenced()
-                        && !evidence.quorum().downVoters().contains(broker.id());
-        };
-    }
-
     /** An isolated broker doesn't know that it is fenced, and it may have supplied the list of brokers. */
     private Optional<Kind> diagnoseResponsive(BrokerStatus broker) {
         int id = broker.id();
         Progress progress = progressOf(id);
-        if (progress == Progress.CAUGHT_UP || progress == Progress.UNKNOWN) {
-            return Optional.empty();
-        }
-
-        uncertain.add(id);
-        if (progress == Progress.BEHIND) {
+        if (progress != Progress.SILENT) {
             return Optional.empty();
         }
         if (withReplicas.contains(id) && !inSharedIsr.contains(id)) {
@@ -177,15 +171,9 @@ final class NodeDiagnosis {
     private void diagnoseUnlistedBroker(int id) {
         Progress progress = progressOf(id);
         if (evidence.withoutListener().contains(id)) {
-            uncertain.add(id);
             problems.add(new NodeProblem(Kind.MISSING_LISTENER, id, ""));
-        } else if (inSharedIsr.contains(id)) {
-            uncertain.add(id);
-        } else if (progress.provesAlive()) {
-            uncertain.add(id);
-            problems.add(new NodeProblem(Kind.STARTING_BROKER, id, ""));
-        } else {
-            problems.add(new NodeProblem(Kind.DEAD_BROKER, id, ""));
+        } else if (!inSharedIsr.contains(id)) {
+            problems.add(new NodeProblem(progress.provesAlive() ? Kind.STARTING_BROKER : Kind.DEAD_BROKER, id, ""));
         }
     }
 

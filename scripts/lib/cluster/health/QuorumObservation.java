@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.core.forecast.Progress;
 import scripts.lib.core.kafka.QuorumSample;
 import scripts.lib.core.kafka.QuorumSample.Replica;
 
@@ -29,10 +30,9 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
         return progressOf(node, last.replica(node));
     }
 
-    /** A node with a new disk serves as a broker, although its voter is gone. */
     static Progress brokerProgress(Optional<QuorumObservation> observation, int node) {
         return observation
-                .map(seen -> seen.progressOf(node, seen.last.replacementOf(node).orElse(seen.last.replica(node))))
+                .map(seen -> seen.progressOf(node, seen.last.brokerReplica(node)))
                 .orElse(Progress.UNKNOWN);
     }
 

@@ -100,6 +100,11 @@ public record QuorumSample(
                 .findAny();
     }
 
+    /** A node with a new disk serves as a broker, although its voter is gone. */
+    public Replica brokerReplica(int id) {
+        return replacementOf(id).orElse(replica(id));
+    }
+
     /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
     public Set<Integer> caughtUp() {
         return idsOf(voters.stream().filter(voter -> isRecent(voter.lastCaughtUpMs)));

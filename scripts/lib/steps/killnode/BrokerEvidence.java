@@ -3,11 +3,9 @@ package scripts.lib.steps.killnode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
 import scripts.lib.core.connection.Clients;
@@ -25,7 +23,6 @@ import scripts.lib.core.util.Daemons;
 /** Reads the brokers' settings. The voters' addresses are tried only if the active controller is about to fail. */
 final class BrokerEvidence {
     private final List<Node> brokers;
-    private final Optional<QuorumSample> active;
     private final QuorumSample quorum;
     private final PortKnocks knocks = new PortKnocks();
     private final Map<Integer, CompletableFuture<SettingsResponse>> responses = new TreeMap<>();
@@ -33,8 +30,8 @@ final class BrokerEvidence {
     /** The requests start at once, so that they run while the admin client connects. */
     BrokerEvidence(Clients clients, ClusterState state, List<Node> brokers, List<Integer> failing) {
         this.brokers = brokers;
-        active = state.activeQuorum();
-        quorum = active.filter(sample -> failing.contains(sample.leader()))
+        quorum = state.activeQuorum()
+                .filter(sample -> failing.contains(sample.leader()))
                 .orElse(new QuorumSample(-1, 0, 0, List.of(), List.of(), List.of()));
         knocks.start(quorum.endpoints());
         for (Node broker : brokers) {
@@ -75,19 +72,10 @@ final class BrokerEvidence {
         return peers.findMismatches(Peers.withoutBrokers(ports, brokers));
     }
 
-    /** A new leader hasn't heard from any broker yet, so only an old time counts. */
-    List<Integer> behindOnMetadata() {
-        return responses.keySet().stream()
-                .filter(id -> active.filter(sample -> sample.replica(id).lastCaughtUpMs() >= 0
-                                && !sample.isRecent(sample.replica(id).lastCaughtUpMs()))
-                        .isPresent())
-                .toList();
-    }
-
     /** Call this after {@link #peers}, which waits for the responses. */
-    List<Integer> brokersWhose(Predicate<SettingsResponse.Outcome> outcome) {
-        return responses.keySet().stream()
-                .filter(id -> outcome.test(responses.get(id).join().outcome()))
-                .toList();
+    Map<Integer, SettingsResponse.Outcome> outcomes() {
+        Map<Integer, SettingsResponse.Outcome> outcomes = new TreeMap<>();
+        responses.forEach((id, response) -> outcomes.put(id, response.join().outcome()));
+        return outcomes;
     }
 }

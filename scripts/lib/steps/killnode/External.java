@@ -79,16 +79,7 @@ record External(Clients clients, String killCommand, String startCommand) implem
         try (ClusterObserver observer = ClusterObserver.open(clients, ClusterObserver.Scope.QUORUM)) {
             state = observer.awaitVoters();
         }
-        List<Node> voters = state.voters();
-        List<Node> brokers = state.brokers();
-
-        // If the voters are unknown, so are the roles of the brokers.
-        Map<Integer, Target> nodes = new TreeMap<>();
-        voters.forEach(voter -> nodes.put(voter.id(), target(voter, "controller")));
-        String nonVoter = voters.isEmpty() ? "" : "broker";
-        for (Node broker : brokers) {
-            nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
-        }
+        Map<Integer, Target> nodes = nodesIn(state);
 
         // Only a dynamic quorum can have a controller without a vote. Otherwise, a silent observer is a former broker.
         List<Integer> observers = state.sample().stream()
@@ -105,6 +96,21 @@ record External(Clients clients, String killCommand, String startCommand) implem
             nodes.put(id, target(address, Target.OBSERVER));
         }
         return List.copyOf(nodes.values());
+    }
+
+    /** Returns the voters and the listed brokers by their IDs. */
+    static Map<Integer, Target> nodesIn(ClusterState state) {
+        List<Node> voters = state.voters();
+        List<Node> brokers = state.brokers();
+
+        // If the voters are unknown, so are the roles of the brokers.
+        Map<Integer, Target> nodes = new TreeMap<>();
+        voters.forEach(voter -> nodes.put(voter.id(), target(voter, "controller")));
+        String nonVoter = voters.isEmpty() ? "" : "broker";
+        for (Node broker : brokers) {
+            nodes.put(broker.id(), target(broker, nodes.containsKey(broker.id()) ? "broker,controller" : nonVoter));
+        }
+        return nodes;
     }
 
     /** Only a controller knows the address of one without a vote. Its port may be hidden, or need other settings. */

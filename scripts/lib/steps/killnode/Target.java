@@ -54,6 +54,11 @@ public record Target(int id, String name, String host, int port, String roles, S
                 .isPresent();
     }
 
+    /** Returns true if the runtime can't see the node's process, but the quorum has heard from it. */
+    boolean isSeenFetchingIn(ClusterState cluster) {
+        return state == State.UNKNOWN && cluster.seenFetching().contains(id);
+    }
+
     Node toNode() {
         return new Node(id, host, port);
     }

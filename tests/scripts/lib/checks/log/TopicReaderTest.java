@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import scripts.lib.checks.stored.ResultWriter;
 import scripts.lib.checks.verdict.Result;
 import scripts.lib.core.cli.Cli;
-import support.TestCluster;
+import support.Inconclusive;
 
 /** Tests which records a check receives, and when its read counts as complete. */
 class TopicReaderTest {
@@ -269,15 +269,14 @@ class TopicReaderTest {
         assertIncomplete("was read only up to offset 1 instead of 2", check);
     }
 
-    /** On a busy machine, the timeout can expire before the first of the two looks, so the test may read again. */
     @Test
     void aHighWatermarkThatNeverMovesOnHealthyReplicasIsTheEndOfTheLog() throws Exception {
         cluster.append("a", "b", "c");
         cluster.highWatermark = 0;
         cluster.common.options.timeout = Duration.ofMillis(1_500);
 
-        TestCluster.await("the proof of the end", () -> {
-            read(new KeyCollector() {
+        Inconclusive.ask("the proof of the end", () -> {
+            KeyCollector check = read(new KeyCollector() {
                 @Override
                 public long highestOf(int partition) {
                     return 2;
@@ -288,7 +287,10 @@ class TopicReaderTest {
                     notices.add("ends at " + offset);
                 }
             });
-            return !notices.isEmpty();
+            if (notices.isEmpty() && check.result() == Result.INCOMPLETE) {
+                throw new Inconclusive("the timeout expired before the second look at the high watermark");
+            }
+            return check;
         });
 
         assertEquals(List.of("ends at 0"), notices);

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import scripts.lib.core.forecast.Progress;
 import scripts.lib.core.kafka.PartitionReplicas;
 import scripts.lib.core.kafka.PortState;
 import scripts.lib.core.kafka.QuorumSample;

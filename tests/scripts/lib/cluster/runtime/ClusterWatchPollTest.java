@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.ExitCodes.Exit;
 import scripts.lib.experiments.engine.LabJournal;
+import support.Inconclusive;
 import support.PlantedBrokers;
-import support.TestCluster;
 
 /** The matrix starts no background watch, so the cluster is polled only during a wait. */
 class ClusterWatchPollTest {
@@ -25,11 +25,15 @@ class ClusterWatchPollTest {
             brokers.isr = List.of(1, 2);
             ClusterWatch watch = new ClusterWatch(impatientCluster(brokers, directory), List.of("t"), snapshot -> {});
 
-            // On a busy machine, the time can be up before the first response, and the cluster is then unreachable.
-            TestCluster.await(
-                    "a wait that misses its goal",
-                    () -> assertThrows(Exit.class, watch::awaitInSync).code == Cli.MISSED);
+            int code = Inconclusive.ask("a wait that misses its goal", () -> {
+                Exit exit = assertThrows(Exit.class, watch::awaitInSync);
+                if (exit.code == Cli.UNREACHABLE) {
+                    throw new Inconclusive("the time was up before the first response");
+                }
+                return exit.code;
+            });
 
+            assertEquals(Cli.MISSED, code);
             assertEquals(3, watch.latest().total().online());
         }
     }

@@ -1,10 +1,16 @@
-// Keeps the row or the control under the pointer in its place while the dashboard changes.
+// Keeps the row or the control under the mouse pointer in its place while the dashboard changes.
 
 /** This is the blank space above the page, in pixels. It replaces scrolling when the top of the page is visible. */
 let headroom = 0;
 
 /** Several updates in a row are compensated together. */
 let isHolding = false;
+
+/** A tapped element stays hovered, although no pointer rests on it. */
+let isTouched = false;
+
+/** Returns the innermost matching element under the mouse pointer. @param {string} selector */
+const pointedAt = selector => isTouched ? undefined : [...document.querySelectorAll(`:is(${selector}):hover`)].at(-1);
 
 /**
  * Runs an update, and then scrolls by as much as the update has moved the element under the pointer.
@@ -16,7 +22,7 @@ function holdingPointedRow(update) {
     return;
   }
 
-  const held = [...document.querySelectorAll('main :is(tr, a, button, summary, input):hover')].at(-1);
+  const held = pointedAt('tr, a, button, summary, input');
   const topBefore = held?.getBoundingClientRect().top ?? 0;
   update();
 
@@ -24,20 +30,27 @@ function holdingPointedRow(update) {
   isHolding = true;
   queueMicrotask(() => {
     isHolding = false;
-    const { style } = document.documentElement;
-    if (!held?.isConnected) {
-      headroom = 0;
-      style.paddingTop = style.minHeight = '';
-      return;
-    }
-
-    const shift = held.getBoundingClientRect().top - topBefore;
+    const shift = held?.checkVisibility() ? held.getBoundingClientRect().top - topBefore : 0;
     if (Math.abs(shift) >= 1) {
-      const offset = scrollY - headroom + shift;
-      headroom = Math.max(0, -offset);
-      style.paddingTop = headroom + 'px';
-      style.minHeight = offset + innerHeight + 'px';
-      scrollTo(scrollX, Math.max(0, offset));
+      scrollBeyondEdges(scrollY - headroom + shift);
+    } else if (!pointedAt('main')) {
+      headroom = 0;
+      Object.assign(document.documentElement.style, { paddingTop: '', minHeight: '' });
     }
+  });
+}
+
+/** Adds blank space if the page is too short for this position, or if it is negative. @param {number} offset */
+function scrollBeyondEdges(offset) {
+  const { style } = document.documentElement;
+  headroom = Math.max(0, -offset);
+  style.paddingTop = headroom + 'px';
+  style.minHeight = offset + innerHeight + 'px';
+  scrollTo(scrollX, Math.max(0, offset));
+}
+
+for (const type of /** @type {const} */ (['pointerdown', 'pointermove'])) {
+  addEventListener(type, event => {
+    isTouched = event.pointerType === 'touch';
   });
 }

@@ -61,7 +61,7 @@ function showTopics() {
  * @returns {TopicRow[]}
  */
 function keepOrderUnderPointer(matches, wanted) {
-  const buttons = [...byId('topic-list').querySelectorAll('table:hover [data-topic]')];
+  const buttons = [...pointedAt('#topic-list > *')?.querySelectorAll('[data-topic]') ?? []];
   const byName = new Map(matches.map(topic => [topic.name, topic]));
   const kept = buttons.flatMap(button => byName.get(button.getAttribute('data-topic') ?? '') ?? []);
   return [...new Set([...kept, ...wanted])];

@@ -47,6 +47,6 @@ void fail(String message) {
     System.exit(1);
 }
 
-// What goes wrong in a failure: If another node is already down, this kill loses the quorum, and all writes stop.
-// scripts/KillNode.java first predicts which partitions would fail, and asks for --force. It can also stop or pause a
-// node, in or outside Docker.
+// What goes wrong in a failure: If another node is already down, this kill loses the quorum, and writes with
+// acks=all stop. scripts/KillNode.java first predicts which partitions would fail, and asks for --force. It can also
+// stop or pause a node, in or outside Docker.

@@ -50,6 +50,7 @@ class CompatibilityTest {
     /** The topics of other tests. This is null until a test uses the cluster. */
     private Set<String> existingTopics;
 
+    private Set<String> inputTopics = Set.of();
     private int targetNode;
 
     @BeforeAll
@@ -140,7 +141,7 @@ class CompatibilityTest {
 
     /** If a busy cluster changes its leaders between the two runs, their differences say nothing about the code. */
     private List<Difference> compare(Situation situation, Case testCase) throws Exception {
-        List<Long> before = readLeadership(situation);
+        List<Object> before = readLeadership(situation);
         List<Difference> differences = intended.unintended(comparison.compare(situation, testCase, placeholders));
         if (!differences.isEmpty() && !readLeadership(situation).equals(before)) {
             establish(situation);
@@ -149,17 +150,17 @@ class CompatibilityTest {
         return differences;
     }
 
-    /** Returns the quorum's epoch, followed by the IDs of the brokers that aren't fenced. */
-    private static List<Long> readLeadership(Situation situation) throws Exception {
+    /** Returns the quorum's epoch, the unfenced brokers, and the leaders and ISRs of the topics that the cases use. */
+    private List<Object> readLeadership(Situation situation) throws Exception {
         if (situation == Situation.NO_CLUSTER) {
             return List.of();
         }
 
         try (Admin admin = TestCluster.admin()) {
-            long epoch = admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch();
-            Stream<Long> brokers =
-                    admin.describeCluster().nodes().get().stream().map(node -> (long) node.id());
-            return Stream.concat(Stream.of(epoch), brokers.sorted()).toList();
+            return List.of(
+                    admin.describeMetadataQuorum().quorumInfo().get().leaderEpoch(),
+                    Set.copyOf(admin.describeCluster().nodes().get()),
+                    admin.describeTopics(inputTopics).allTopicNames().get());
         }
     }
 
@@ -201,6 +202,8 @@ class CompatibilityTest {
         if (existingTopics == null) {
             existingTopics = topics();
             inputs.createTopicsAndLedgers(baseline);
+            inputTopics = new TreeSet<>(topics());
+            inputTopics.removeAll(existingTopics);
         }
 
         targetNode = TestCluster.follower();

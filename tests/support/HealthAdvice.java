@@ -1,6 +1,7 @@
 package support;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -21,12 +22,16 @@ public final class HealthAdvice {
 
     private HealthAdvice() {}
 
-    /** Waits until health names the fault on the node, and returns its advice. */
+    /**
+     * Returns the advice of health for the fault on the node. A node that is starting or stopping passes through other
+     * faults first, but the cluster must never count as healthy.
+     */
     public static String awaitFault(SoundCluster cluster, String fault, int node) throws Exception {
         var last = new TestCluster.Run[1];
         try {
             TestCluster.await(fault + " on node " + node, () -> {
                 last[0] = cluster.health("--json");
+                assertNotEquals(Cli.OK, last[0].code(), "health missed the fault " + fault);
                 return last[0].code() == Cli.MISSED
                         && !helpFor(last[0], fault, node).isEmpty();
             });

@@ -2,8 +2,10 @@ package support;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Thrown by a test's question if its answer was neither right nor wrong. This is the only way to repeat a part of a
@@ -19,14 +21,30 @@ public final class Inconclusive extends Exception {
         super(reason);
     }
 
-    /**
-     * Returns the question's first conclusive answer. A failed assertion or another exception ends the test at once.
-     */
-    public static <T> T ask(String subject, Callable<T> question) throws Exception {
-        return ask(subject, question, IO::println);
+    /** Throws if the condition holds. */
+    public static void throwIf(boolean condition, String reason) throws Inconclusive {
+        if (condition) {
+            throw new Inconclusive(reason);
+        }
     }
 
-    static <T> T ask(String subject, Callable<T> question, Consumer<String> log) throws Exception {
+    /** Returns the question's first conclusive answer. Any other exception ends the test at once. */
+    public static <T> T ask(String subject, Callable<T> question) throws Exception {
+        return askAndLog(subject, question, IO::println);
+    }
+
+    /** A question that has a time limit. */
+    public interface TimedQuestion<T> {
+        T askWithin(Duration limit) throws Exception;
+    }
+
+    /** Doubles the limit for each repetition, because a busy machine may need longer just to connect. */
+    public static <T> T ask(String subject, Duration firstLimit, TimedQuestion<T> question) throws Exception {
+        var limits = Stream.iterate(firstLimit, limit -> limit.multipliedBy(2)).iterator();
+        return ask(subject, () -> question.askWithin(limits.next()));
+    }
+
+    static <T> T askAndLog(String subject, Callable<T> question, Consumer<String> log) throws Exception {
         for (int repetitions = 0; ; repetitions++) {
             try {
                 return question.call();

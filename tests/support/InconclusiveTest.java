@@ -14,7 +14,7 @@ class InconclusiveTest {
 
     @Test
     void aWrongAnswerIsNotAskedAgain() {
-        assertThrows(AssertionError.class, () -> Inconclusive.ask("health", () -> fail("wrong"), log::add));
+        assertThrows(AssertionError.class, () -> Inconclusive.askAndLog("health", () -> fail("wrong"), log::add));
         assertEquals(List.of(), log);
     }
 
@@ -27,7 +27,7 @@ class InconclusiveTest {
             return "healthy";
         };
 
-        assertEquals("healthy", Inconclusive.ask("health", question, log::add));
+        assertEquals("healthy", Inconclusive.askAndLog("health", question, log::add));
         assertEquals(List.of(Inconclusive.MARK + "health (too slow)"), log);
     }
 
@@ -37,7 +37,7 @@ class InconclusiveTest {
             throw new Inconclusive("too slow");
         };
 
-        assertThrows(AssertionError.class, () -> Inconclusive.ask("health", question, log::add));
+        assertThrows(AssertionError.class, () -> Inconclusive.askAndLog("health", question, log::add));
         assertEquals(Inconclusive.MAX_REPETITIONS, log.size());
     }
 }

@@ -24,7 +24,7 @@ public final class LagWatch implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Set<Integer> lagging = ConcurrentHashMap.newKeySet();
 
-    LagWatch(Properties client) {
+    public LagWatch(Properties client) {
         admin = Admin.create(client);
 
         // The requests don't wait for each other, so a broker that hangs doesn't blind the watch.
@@ -49,7 +49,7 @@ public final class LagWatch implements AutoCloseable {
                 .toList();
     }
 
-    boolean hasLagged(int node) {
+    public boolean hasLagged(int node) {
         return lagging.contains(node);
     }
 

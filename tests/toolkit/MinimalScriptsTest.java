@@ -77,11 +77,11 @@ class MinimalScriptsTest {
 
         String controller = start("FindController").awaitOutput(0).strip();
         assertEquals(String.valueOf(TestCluster.controller()), controller);
-        start("KillNode", "9").awaitOutput(1);
+        requireOtherProjectToSurvive();
 
         Script watcher = start("WatchIsr", TOPIC);
         watcher.awaitLine("24 of 24");
-        Script producer = start("ResilientProducer", TOPIC, "12");
+        Script producer = start("ResilientProducer", TOPIC, "25");
         producer.awaitLine("Record 1 is in");
         start("KillNode", controller).awaitOutput(0);
         assertTrue(producer.process.isAlive(), "The kill must hit a running producer.");
@@ -96,6 +96,26 @@ class MinimalScriptsTest {
                 .filter(line -> line.startsWith("Record "))
                 .count();
         assertEquals(2_000 + acknowledged, countRecords());
+    }
+
+    private void requireOtherProjectToSurvive() throws Exception {
+        String labels = "--label=com.docker.compose.project=other --label=kraft-lab.node=9";
+        String decoy = TestEngine.docker(
+                        ("run -d --network=none --entrypoint=sleep " + labels + " " + TestEngine.IMAGE + " 600")
+                                .split(" "))
+                .exits(0)
+                .out()
+                .strip();
+        try {
+            start("KillNode", "9").awaitOutput(1);
+            assertEquals(
+                    "true",
+                    TestEngine.docker("inspect", "-f", "{{.State.Running}}", decoy)
+                            .out()
+                            .strip());
+        } finally {
+            TestEngine.docker("rm", "-f", decoy);
+        }
     }
 
     private static long countRecords() throws Exception {

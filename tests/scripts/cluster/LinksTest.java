@@ -235,7 +235,7 @@ class LinksTest {
     @Tag("nightly")
     @Test
     void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
-        TestCluster.await("a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
+        cluster.requireNoProblem();
         String formerController = cluster.run(FindController::run, "--timeout=30s")
                 .exits(Cli.OK)
                 .out()

@@ -231,7 +231,14 @@ class HealthClaimsTest {
     void aSecondProcessWithOneIdGetsItsOwnAndIsLaterRetired() throws Exception {
         // A second broker with the active controller's ID would exit at once.
         int follower = follower();
+        long startedMs = System.currentTimeMillis();
         startFourthBrokerAs(follower);
+        TestCluster.await("the first fetch of the second process", () -> {
+            var quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            return quorum.observers().stream()
+                    .anyMatch(observer -> observer.replicaId() == follower
+                            && observer.lastFetchTimestamp().orElse(0) > startedMs);
+        });
 
         String advice = HealthAdvice.awaitFault(cluster, "duplicate-id", follower);
         assertTrue(advice.contains("unused node.id") && advice.contains("destroys its data"), advice);

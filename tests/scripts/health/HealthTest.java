@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -33,9 +34,11 @@ import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.kafka.ClusterNodes;
+import support.Inconclusive;
 import support.LagWatch;
 import support.OwnCluster;
 import support.Repository;
+import support.SoundCluster;
 import support.TestCluster;
 
 /**
@@ -48,6 +51,7 @@ import support.TestCluster;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HealthTest {
     private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/health.md");
+    private static final List<Integer> NODES = List.of(1, 2, 3, 11, 12, 13);
     private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
 
     /** These rows continue the guide's table. Each has the fault, the first line of output and the exit code. */
@@ -72,6 +76,9 @@ class HealthTest {
     private final Path dataDir = TestCluster.HOME.resolve("healthy");
     private final OwnCluster cluster = new OwnCluster(dataDir);
     private final Path broker2Config = dataDir.resolve("kafka02/server.properties");
+
+    /** These nodes have a fault at the moment. */
+    private Set<Integer> absent = Set.of();
 
     @BeforeAll
     void startCluster() throws Exception {
@@ -112,7 +119,7 @@ class HealthTest {
 
     /** Waits until Kafka's own admin client shows that exactly these nodes have left the ISRs or the quorum. */
     private void awaitWithout(Integer... nodes) throws Exception {
-        Set<Integer> absent = Set.of(nodes);
+        absent = Set.of(nodes);
         Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(asUser("client")));
         try (Admin admin = common.admin()) {
             TestCluster.await("a cluster without the nodes " + absent, () -> {
@@ -152,7 +159,7 @@ class HealthTest {
                 KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + dataDir));
     }
 
-    /** Runs health once, and compares its first line and its exit code with the sample for the fault. */
+    /** Runs health, and compares its first line and its exit code with the sample for the fault. */
     private TestCluster.Run assertOutput(String fault, String user, String... options) throws Exception {
         String[] row = Stream.concat(Files.readAllLines(DOCUMENTATION).stream(), FURTHER_SAMPLES.lines())
                 .filter(line -> line.startsWith("| " + fault))
@@ -163,10 +170,22 @@ class HealthTest {
         String expectedExitCode = row[3];
         String expected = expectedExitCode + " " + expectedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
 
-        TestCluster.Run run = TestCluster.run(Health::run, asUser(user, options));
-        String firstLine = run.out().lines().findFirst().orElse("");
-        assertEquals(expected, run.code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT"), run.toString());
-        return run;
+        var client = new SoundCluster(cluster.bootstrap(), Optional.of(dataDir.resolve("client.properties")));
+        return Inconclusive.ask(fault, () -> {
+            try (LagWatch watch = new LagWatch(client.clientProperties())) {
+                TestCluster.Run run = TestCluster.run(Health::run, asUser(user, options));
+                String firstLine = run.out().lines().findFirst().orElse("");
+                String actual = run.code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
+
+                boolean hasSoundNodeLagged =
+                        NODES.stream().anyMatch(node -> !absent.contains(node) && watch.hasLagged(node));
+                Inconclusive.throwIf(
+                        !actual.equals(expected) && run.code() != Cli.OK && hasSoundNodeLagged,
+                        "a node without a fault fell behind");
+                assertEquals(expected, actual, run.toString());
+                return run;
+            }
+        });
     }
 
     @Test
@@ -292,6 +311,7 @@ class HealthTest {
     @Order(7)
     void namesControllersToStartWhenQuorumIsLost() throws Exception {
         kill("12", "13");
+        absent = Set.of(12, 13);
         assertOutput("Two of three voters are down", "client");
         assertEquals(
                 Cli.REFUSED,

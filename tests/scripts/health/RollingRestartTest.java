@@ -78,8 +78,7 @@ class RollingRestartTest {
                 }
             }
 
-            TestCluster.await(
-                    "a healthy cluster", () -> cluster.run(Health::run).code() == Cli.OK);
+            cluster.requireNoProblem();
             assertTrue(!polling.isDone() && pollCount.get() > ROUNDS * nodes.size(), pollCount + " polls succeeded");
             assertEquals(List.of(), List.copyOf(underMinIsr));
         } finally {

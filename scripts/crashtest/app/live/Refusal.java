@@ -26,7 +26,8 @@ final class Refusal {
         return address;
     }
 
-    void requireNone() {
+    /** Waits for a refusal that is still killing the programs, so that none of them gets a record meanwhile. */
+    synchronized void requireNone() {
         if (exit.isPresent()) {
             throw exit.get();
         }

@@ -91,6 +91,7 @@ final class NodeDiagnosis {
 
         // Without a quorum, a closed controller port is the only proof that a node doesn't fetch.
         boolean hasStopped = progressOf(id) == Progress.UNKNOWN
+                && !broker.responds()
                 && evidence.quorum().downVoters().contains(id);
         return SeenBroker.listed(broker.node(), broker.response(), hasStopped ? Progress.SILENT : progressOf(id));
     }

@@ -115,7 +115,13 @@ record FaultEvidence(
         } else if (state.running().contains(id) || isAny(id, node -> node.isSeenFetchingIn(state))) {
             return isBehind(id) ? Progress.BEHIND : Progress.CAUGHT_UP;
         }
-        return isBehind(id) || isAny(id, node -> node.isGoneIn(state)) ? Progress.SILENT : Progress.UNKNOWN;
+
+        // One late fetch doesn't show that a broker has stopped, unless it is gone or fenced too.
+        boolean isUnfenced = state.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced());
+        if (isAny(id, node -> node.isGoneIn(state)) || (isBehind(id) && !isUnfenced)) {
+            return Progress.SILENT;
+        }
+        return isBehind(id) ? Progress.BEHIND : Progress.UNKNOWN;
     }
 
     /** A new leader hasn't heard from any broker yet, so only an old time counts. */

@@ -9,6 +9,7 @@ import static scripts.lib.core.cli.Cli.USAGE;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
 import scripts.common.connection.ReachTest;
+import support.Inconclusive;
 import support.PlantedBrokers;
 import support.TestCluster;
 import support.TestCluster.Run;
@@ -322,10 +324,15 @@ class StandaloneCommandLineTest {
         try (PlantedBrokers lagging = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             lagging.takesTopics = true;
             lagging.isr = List.of(1, 2);
-            String line = "create-topic new --partitions 3 --if-not-exists --timeout 1s -b " + lagging.address();
+            String line = "create-topic new --partitions 3 --if-not-exists -b " + lagging.address();
 
-            // On a busy machine, the timeout may expire before the first response.
-            TestCluster.await("exit code " + MISSED, () -> run(line).code() == MISSED);
+            Run run = Inconclusive.ask("lagging replicas", Duration.ofSeconds(1), timeout -> {
+                Run answer = run(line + " --timeout " + timeout.toMillis() + "ms");
+                Inconclusive.throwIf(answer.code() == UNREACHABLE, "the timeout expired before the first response");
+                return answer;
+            });
+
+            run.exits(MISSED);
         }
     }
 

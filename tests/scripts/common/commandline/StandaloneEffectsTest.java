@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import support.Inconclusive;
 import support.TestCluster;
 import support.TestCluster.Run;
 
@@ -78,24 +80,25 @@ class StandaloneEffectsTest {
 
     @Test
     void perfWaitsForItsStartTime() throws Exception {
-        // On a busy machine, the start time may pass while perf connects, which is a usage error.
-        TestCluster.await("a run that connects before its start time", () -> {
-            Instant start = Instant.now().plusSeconds(2);
+        Inconclusive.ask("the start time", Duration.ofSeconds(2), lead -> {
+            Instant start = Instant.now().plus(lead);
             Run run = perf("--record-size 9 --start-at " + start);
 
             assertTrue(Instant.now().isAfter(start), run.toString());
-            return run.code() == Cli.OK;
+            Inconclusive.throwIf(run.code() == Cli.USAGE, "the start time passed while perf connected");
+            return run.exits(Cli.OK);
         });
     }
 
     @Test
     void perfIsInconclusiveIfItCannotReadItsRecordsBack() throws Exception {
-        // On a busy machine, the timeout may expire while perf connects.
-        TestCluster.await("a run that connects within its timeout", () -> {
-            Run run = perf("--record-size 9 --e2e --timeout 1s");
+        Inconclusive.ask("records that aren't read back", Duration.ofSeconds(1), timeout -> {
+            Run run = perf("--record-size 9 --e2e --timeout " + timeout.toMillis() + "ms");
 
-            assertNotEquals(Cli.OK, run.code(), run.toString());
-            return run.code() == Cli.INCOMPLETE;
+            Inconclusive.throwIf(
+                    run.code() == Cli.UNREACHABLE || run.code() == Cli.ALL_FAILED,
+                    "the timeout expired before the first acknowledgment");
+            return run.exits(Cli.INCOMPLETE);
         });
     }
 

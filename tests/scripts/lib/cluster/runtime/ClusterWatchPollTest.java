@@ -27,9 +27,7 @@ class ClusterWatchPollTest {
 
             int code = Inconclusive.ask("a wait that misses its goal", () -> {
                 Exit exit = assertThrows(Exit.class, watch::awaitInSync);
-                if (exit.code == Cli.UNREACHABLE) {
-                    throw new Inconclusive("the time was up before the first response");
-                }
+                Inconclusive.throwIf(exit.code == Cli.UNREACHABLE, "the timeout expired before the first response");
                 return exit.code;
             });
 

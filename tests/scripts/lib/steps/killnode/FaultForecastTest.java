@@ -285,6 +285,18 @@ class FaultForecastTest {
     }
 
     @Test
+    void aRunningBrokerIsOnlyDoubtfulIfItsFetchAndItsSettingsAreMissing() throws Exception {
+        brokers.voters = List.of(2);
+        brokers.lastFetchMs.put(3, 1L);
+        brokers.ownId = OptionalInt.of(1);
+
+        Plan plan = forecast(1);
+
+        assertEquals(List.of(), plan.impacts());
+        assertSays(plan, "the state of brokers 2, 3 is unknown");
+    }
+
+    @Test
     void namesAtMostTenTopics() throws Exception {
         brokers.minInSync = 3;
         brokers.topics.addAll(List.of("a", "b", "c", "d", "e", "f", "g", "h", "i"));

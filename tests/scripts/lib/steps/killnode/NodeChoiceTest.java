@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.util.ExitCodes.Exit;
+import support.Inconclusive;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
 
@@ -143,17 +144,16 @@ class NodeChoiceTest {
 
     @Test
     @Timeout(120)
-    void choosesNoNodeIfNoControllerIsElectedInTime() {
+    void choosesNoNodeIfNoControllerIsElectedInTime() throws Exception {
         brokers.isLeaderless = true;
 
-        // On a busy machine, a short timeout can expire before the client has connected.
-        Exception failure;
-        long timeoutMs = 200;
-        do {
-            setTimeoutMs(timeoutMs);
-            failure = assertThrows(Exception.class, () -> choose("controller"));
-            timeoutMs *= 2;
-        } while (failure.getCause() instanceof TimeoutException && timeoutMs < 10_000);
+        Exception failure = Inconclusive.ask("a missing controller", Duration.ofMillis(800), timeout -> {
+            setTimeoutMs(timeout.toMillis());
+            Exception thrown = assertThrows(Exception.class, () -> choose("controller"));
+            Inconclusive.throwIf(
+                    thrown.getCause() instanceof TimeoutException, "the timeout expired before the first response");
+            return thrown;
+        });
 
         assertEquals(Cli.NO_CONTROLLER, assertInstanceOf(Exit.class, failure).code);
     }

@@ -7,6 +7,8 @@ import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
@@ -19,6 +21,7 @@ import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Daemons;
 import support.Golden;
+import support.Inconclusive;
 import support.KnownProducer;
 import support.TestCluster;
 
@@ -164,12 +167,19 @@ class PerfBrokerTest {
                                         .split(" "))
                         .code());
 
-        // A busy machine may not read the other 90 records within the timeout, so the run is repeated until it does.
-        TestCluster.await("a run in which only the 10 dropped records are missing", () -> {
-            String load = "--topic e2e --num-records 100 --throughput -1 --record-size 100 --e2e --timeout 2s";
+        Inconclusive.ask("ten dropped records", Duration.ofSeconds(2), timeout -> {
+            String load = "--topic e2e --num-records 100 --throughput -1 --record-size 100 --e2e --timeout "
+                    + timeout.toSeconds() + "s";
             TestCluster.Run lossy = PerfVerdictTest.run(perfThatDropsEveryTenthRecord(), load);
-            assertNotEquals(Cli.OK, lossy.code(), lossy.toString());
-            return lossy.code() == Cli.INCOMPLETE && lossy.err().contains("with 10 acknowledged records missing");
+            Inconclusive.throwIf(lossy.code() == Cli.UNREACHABLE, "the timeout expired before the first response");
+
+            Matcher missing = Pattern.compile("with (\\d+) acknowledged records missing")
+                    .matcher(lossy.exits(Cli.INCOMPLETE).err());
+            assertTrue(missing.find(), lossy.toString());
+            int count = Integer.parseInt(missing.group(1));
+            Inconclusive.throwIf(count > 10, "the timeout expired before the other records were read");
+            assertEquals(10, count);
+            return lossy;
         });
     }
 

@@ -12,6 +12,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
+import support.Inconclusive;
 import support.TestCluster;
 
 /** Tests which records perf sends, and when it starts. No cluster. */
@@ -99,19 +100,16 @@ class PerfRecordsTest {
     }
 
     @Test
-    void theStartTimeMustBeInTheFutureAndIsAwaited() {
-        // Perf rejects a start time that passes before it has connected, so a busy machine gets a later one.
-        Duration lead = Duration.ofMillis(450);
-        Instant start;
-        TestCluster.Run run;
-        do {
-            lead = lead.multipliedBy(2);
-            start = Instant.now().plus(lead);
-            run = run("--topic t --record-size 9 --start-at " + start);
-        } while (run.code() == Cli.USAGE && Instant.now().isAfter(start));
+    void theStartTimeMustBeInTheFutureAndIsAwaited() throws Exception {
+        Inconclusive.ask("the start time", Duration.ofMillis(900), lead -> {
+            Instant start = Instant.now().plus(lead);
+            TestCluster.Run run = run("--topic t --record-size 9 --start-at " + start);
 
-        assertEquals(0, run.code(), run.toString());
-        assertFalse(Instant.now().isBefore(start));
+            assertFalse(Instant.now().isBefore(start), run.toString());
+            Inconclusive.throwIf(run.code() == Cli.USAGE, "the start time passed while perf connected");
+            return run.exits(Cli.OK);
+        });
+
         assertEquals(
                 2, run("--topic t --record-size 9 --start-at 2026-01-01T00:00Z").code(), "has passed");
         TestCluster.Run local = run("--topic t --record-size 9 --start-at 2026-01-01T00:00"); // without a time zone

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.connection.Clients;
 import scripts.lib.core.util.ExitCodes.Exit;
+import support.Inconclusive;
 import support.PlantedBrokers;
 import support.PlantedBrokers.Kind;
 import support.TestCluster;
@@ -40,15 +41,12 @@ class IsrWaitTest {
             brokers.isr = List.of(1, 2);
             var watcher = watcher(brokers.clients());
 
-            // On a busy machine, a short timeout can expire before the first response.
-            Exit failure;
-            long timeoutMs = 200;
-            do {
-                Duration timeout = Duration.ofMillis(timeoutMs);
-                failure = assertThrows(
+            Exit failure = Inconclusive.ask("a state that isn't reached", Duration.ofMillis(800), timeout -> {
+                Exit exit = assertThrows(
                         Exit.class, () -> watcher.await(Until.IN_SYNC, timeout, new Watcher.Listener() {}));
-                timeoutMs *= 2;
-            } while (failure.code == Cli.UNREACHABLE && timeoutMs < 30_000);
+                Inconclusive.throwIf(exit.code == Cli.UNREACHABLE, "the timeout expired before the first response");
+                return exit;
+            });
 
             assertEquals(Cli.MISSED, failure.code);
             assertTrue(failure.getMessage().contains("didn't reach the state in-sync"), failure.getMessage());

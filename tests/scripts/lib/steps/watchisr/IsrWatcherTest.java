@@ -33,6 +33,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.kafka.PartitionState;
 import scripts.lib.core.kafka.QuorumStatus;
+import support.Inconclusive;
 import support.PlantedBrokers;
 import support.TestCluster;
 
@@ -307,15 +308,14 @@ class IsrWatcherTest {
         try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             brokers.portOfThird = OptionalInt.of(paused.getLocalPort());
 
-            // On a busy machine, the deadline can pass before the first metadata, which is another case.
-            var code = new AtomicInteger();
-            TestCluster.await("a run that gets the metadata in time", () -> {
-                code.set(run("--once", "--until", "in-sync", "--timeout", "700ms")
-                        .code());
-                return code.get() != Cli.UNREACHABLE;
+            int code = Inconclusive.ask("a paused broker", Duration.ofMillis(700), timeout -> {
+                int answer = run("--once", "--until", "in-sync", "--timeout", timeout.toMillis() + "ms")
+                        .code();
+                Inconclusive.throwIf(answer == Cli.UNREACHABLE, "the timeout expired before the first response");
+                return answer;
             });
 
-            assertEquals(Cli.MISSED, code.get());
+            assertEquals(Cli.MISSED, code);
         }
     }
 

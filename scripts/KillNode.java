@@ -2,7 +2,7 @@
 //JAVA 25+
 // This file is yours to copy and change. It runs alone in any directory.
 // A contribution belongs in scripts/lib/steps/killnode, from which './jbang format' assembles it.
-// The formatter notices an edit by this checksum: 8e1c2a19
+// The formatter notices an edit by this checksum: 83277306
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS com.fasterxml.jackson.core:jackson-databind:2.23.1
 //DEPS org.bitbucket.b_c:jose4j:0.9.7
@@ -2656,7 +2656,13 @@ public class KillNode implements Callable<Integer> {
             } else if (state.running().contains(id) || isAny(id, node -> node.isSeenFetchingIn(state))) {
                 return isBehind(id) ? Progress.BEHIND : Progress.CAUGHT_UP;
             }
-            return isBehind(id) || isAny(id, node -> node.isGoneIn(state)) ? Progress.SILENT : Progress.UNKNOWN;
+
+            // One late fetch doesn't show that a broker has stopped, unless it is gone or fenced too.
+            boolean isUnfenced = state.brokers().stream().anyMatch(broker -> broker.id() == id && !broker.isFenced());
+            if (isAny(id, node -> node.isGoneIn(state)) || (isBehind(id) && !isUnfenced)) {
+                return Progress.SILENT;
+            }
+            return isBehind(id) ? Progress.BEHIND : Progress.UNKNOWN;
         }
 
         /** A new leader hasn't heard from any broker yet, so only an old time counts. */
@@ -7467,7 +7473,7 @@ public class KillNode implements Callable<Integer> {
     /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
     @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
     public static class Output {
-        public static final String VERSION = "0.9.0";
+        public static final String VERSION = "0.10.0";
 
         static final int PIPE = 0010000;
         static final int SOCKET = 0140000;

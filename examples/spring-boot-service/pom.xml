@@ -20,7 +20,7 @@
     <kraft-lab.url/>
     <kraft-lab.jar>${kraft-lab.download}</kraft-lab.jar>
     <!-- The JAR is downloaded once for each version, so change the version together with the address. -->
-    <kraft-lab.version>0.9.0</kraft-lab.version>
+    <kraft-lab.version>0.10.0</kraft-lab.version>
     <!-- The JAR is kept with Maven's other downloads, so that a CI server caches it with them. -->
     <kraft-lab.download>${settings.localRepository}/kraft-lab/${kraft-lab.version}/kraft-lab.jar</kraft-lab.download>
 

@@ -24,7 +24,7 @@ import scripts.lib.core.connection.Failures;
 /** Writes results to stdout, messages to stderr, and events to the places that the options name. */
 @Command(mixinStandardHelpOptions = true, version = "kraft-lab " + Output.VERSION, abbreviateSynopsis = true)
 public class Output {
-    public static final String VERSION = "0.9.0";
+    public static final String VERSION = "0.10.0";
 
     static final int PIPE = 0010000;
     static final int SOCKET = 0140000;

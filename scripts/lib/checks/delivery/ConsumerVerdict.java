@@ -122,7 +122,7 @@ public record ConsumerVerdict(
         String aheadAdvice = count(ConsumerAnomaly.AHEAD) == 0 ? "" : explanation(ConsumerAnomaly.AHEAD) + "\n";
         String neverReadAdvice = neverRead == 0
                 ? ""
-                : "Group " + group + " had no earlier commits, and its starting position leaves "
+                : "In partitions without an earlier commit, group " + group + " started at a position that leaves "
                         + Quantity.plain(neverRead, "offset") + " of " + topic
                         + " unread. Set auto.offset.reset=earliest to start from the beginning.\n";
         return aheadAdvice + neverReadAdvice

@@ -224,7 +224,7 @@ class CommitCheckerTest {
 
         assertEquals(Result.PASS, verdict.outcome().result());
         assertEquals(37, verdict.neverRead(), "expected offsets 20 to 49 of partition 0, and 7 offsets of partition 1");
-        assertTrue(verdict.limits().contains("starting position leaves 37 offsets of t unread"), verdict.limits());
+        assertTrue(verdict.limits().contains("a position that leaves 37 offsets of t unread"), verdict.limits());
     }
 
     @ParameterizedTest

@@ -184,7 +184,10 @@ public final class LabFolder implements Closeable {
         try {
             ReportPage.write(file("report.html"), List.of(run));
         } catch (IOException e) {
-            Files.deleteIfExists(file("report.html")); // half a page says nothing
+            // An incomplete page would mislead, but a directory of that name belongs to the user.
+            if (isFileOrLink(file("report.html"))) {
+                Files.delete(file("report.html"));
+            }
             throw e;
         }
     }

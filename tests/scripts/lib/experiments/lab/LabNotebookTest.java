@@ -1,6 +1,8 @@
 package scripts.lib.experiments.lab;
 
 import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
@@ -9,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.*;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.*;
 import java.time.Clock;
@@ -144,6 +147,16 @@ class LabNotebookTest {
                 "The lab couldn't write verdict.json, notebook.md, notebook.ipynb, report.html to " + gone
                         + " (no such file or directory). Fix that problem, or choose another directory with --out.\n",
                 err.toString());
+    }
+
+    @Test
+    void aDirectoryInPlaceOfTheReportSurvivesTheFailedWrite() throws Exception {
+        Path obstacle = Files.createDirectories(folder.resolve("run/report.html"));
+        LabFolder run = new LabFolder(obstacle.getParent(), LabRun.FILES);
+
+        assertThrows(IOException.class, () -> run.writePage(new ReportRun("run")));
+
+        assertTrue(Files.isDirectory(obstacle));
     }
 
     @Test

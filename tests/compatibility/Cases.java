@@ -44,7 +44,8 @@ final class Cases {
         "*offline[]*",
         "*voter-back[]*",
         "* node[].state",
-        "*.frozenSince*"
+        "*.frozenSince*",
+        "*.unseenMs*"
     };
 
     private Cases() {}
@@ -200,7 +201,7 @@ final class Cases {
 
     /** The output contains measurements. A busy machine causes additional events, which are ignored. */
     private static Case measured(String commandLine) {
-        return Case.of(WORDS, commandLine).ignoring("*stall[]*", "*busy*", "*commit[]*");
+        return Case.of(WORDS, commandLine).ignoring("*stall[]*", "*busy*", "*commit[]*", "*.waiting[]*");
     }
 
     /** The command is too slow to run twice, so its events go to a file instead of stdout. */

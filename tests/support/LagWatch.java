@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.QuorumInfo;
 /** Watches through Kafka's own admin client which nodes fall behind on the metadata log. */
 public final class LagWatch implements AutoCloseable {
     /** This is below the lag at which health reports a node, because the two don't look at the same moment. */
-    static final int MAX_LAG_MS = 1_500;
+    private static final int MAX_LAG_MS = 1_500;
 
     private static final int INTERVAL_MS = 250;
 
@@ -31,22 +31,36 @@ public final class LagWatch implements AutoCloseable {
         timer.scheduleAtFixedRate(
                 () -> admin.describeMetadataQuorum()
                         .quorumInfo()
-                        .thenApply(quorum -> lagging.addAll(laggingIn(quorum))),
+                        .thenApply(quorum -> lagging.addAll(laggingNodes(quorum))),
                 0,
                 INTERVAL_MS,
                 MILLISECONDS);
     }
 
+    public static List<Integer> laggingVoters(QuorumInfo quorum) {
+        return quorum.voters().stream()
+                .filter(voter -> isLagging(voter, quorum))
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .toList();
+    }
+
+    /** The leader keeps listing a node's replaced disk as an observer, so any current entry of a node counts. */
+    private static List<Integer> laggingNodes(QuorumInfo quorum) {
+        List<QuorumInfo.ReplicaState> entries = Stream.concat(quorum.voters().stream(), quorum.observers().stream())
+                .toList();
+        return entries.stream()
+                .map(QuorumInfo.ReplicaState::replicaId)
+                .filter(id -> entries.stream().allMatch(entry -> entry.replicaId() != id || isLagging(entry, quorum)))
+                .toList();
+    }
+
     /** The leader reports its current time as the time at which it caught up. */
-    public static List<Integer> laggingIn(QuorumInfo quorum) {
+    private static boolean isLagging(QuorumInfo.ReplicaState entry, QuorumInfo quorum) {
         long nowMs = quorum.voters().stream()
                 .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
                 .max()
                 .orElse(0);
-        return Stream.concat(quorum.voters().stream(), quorum.observers().stream())
-                .filter(node -> nowMs - node.lastCaughtUpTimestamp().orElse(0) >= MAX_LAG_MS)
-                .map(QuorumInfo.ReplicaState::replicaId)
-                .toList();
+        return nowMs - entry.lastCaughtUpTimestamp().orElse(0) >= MAX_LAG_MS;
     }
 
     public boolean hasLagged(int node) {

@@ -114,8 +114,7 @@ public record SoundCluster(String bootstrap, Optional<Path> clientFile) {
     private static boolean haveVotersCaughtUp(Admin admin) throws Exception {
         try {
             QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            List<Integer> lagging = LagWatch.laggingIn(quorum);
-            return quorum.voters().stream().noneMatch(voter -> lagging.contains(voter.replicaId()));
+            return LagWatch.laggingVoters(quorum).isEmpty();
         } catch (ExecutionException e) {
             // A cluster with ZooKeeper has no voters.
             if (e.getCause() instanceof UnsupportedVersionException) {

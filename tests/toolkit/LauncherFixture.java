@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.*;
 import java.nio.file.attribute.*;
 import java.util.*;
@@ -124,9 +125,25 @@ abstract class LauncherFixture {
     static void awaitCaches() throws Exception {
         TestCluster.await(
                 "the start caches",
-                () -> ProcessHandle.allProcesses()
-                        .noneMatch(process ->
-                                process.info().commandLine().orElse("").contains(cache.toString())));
+                () -> !isLaunchersJobRunning()
+                        && ProcessHandle.allProcesses()
+                                .noneMatch(process ->
+                                        process.info().commandLine().orElse("").contains(cache.toString())));
+    }
+
+    /** The launcher's job is a shell, whose command line doesn't name the cache before and after its JVM. */
+    private static boolean isLaunchersJobRunning() throws IOException {
+        File[] idFiles = cache.toFile().listFiles((_, name) -> name.endsWith(".aot.pid"));
+        for (File file : Objects.requireNonNullElse(idFiles, new File[0])) {
+            String id = Files.readString(file.toPath()).strip();
+            if (id.matches("\\d+")
+                    && ProcessHandle.of(Long.parseLong(id))
+                            .flatMap(job -> job.info().command())
+                            .isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the pinned JBang from where the launcher or Maven has put it, so that nothing is downloaded. */

@@ -148,7 +148,7 @@ class HealthTest {
 
     private static boolean isQuorumWithout(Admin admin, Set<Integer> absent) throws Exception {
         QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-        List<Integer> lagging = LagWatch.laggingIn(quorum);
+        List<Integer> lagging = LagWatch.laggingVoters(quorum);
         return quorum.voters().stream()
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .allMatch(voter -> lagging.contains(voter) == absent.contains(voter));

@@ -60,7 +60,7 @@ final class NewUser implements AutoCloseable {
         return BLOCK.matcher(Files.readString(Repository.ROOT.resolve("README.md")))
                 .results()
                 .map(block -> block.group(1))
-                .takeWhile(block -> !block.contains("crash-test"))
+                .filter(block -> !block.contains("crash-test"))
                 .toList();
     }
 

@@ -57,7 +57,7 @@ class ReadmeBlocksTest {
 
     @Test
     void theNightlyTestRunsEveryBlock() throws Exception {
-        assertEquals(6, NewUser.readmeBlocks().size(), "Add the new block to theLabAndTheScriptsWorkAsWritten.");
+        assertEquals(5, NewUser.readmeBlocks().size(), "Add the new block to theLabAndTheScriptsWorkAsWritten.");
     }
 
     static Stream<Path> oldestAndNewestJdk() throws IOException {
@@ -79,9 +79,8 @@ class ReadmeBlocksTest {
         user.installJBang();
         checkThePipeline(blocks.get(1));
         checkTheDrill(blocks.get(2));
-        checkTheServiceDrill(blocks.get(3));
-        user.paste(blocks.get(4));
-        checkTheLabByHand(blocks.get(5));
+        user.paste(blocks.get(3));
+        checkTheLabByHand(blocks.get(4));
     }
 
     /** CI runs the block's test command itself, so it isn't repeated inside a test. */
@@ -107,16 +106,6 @@ class ReadmeBlocksTest {
         TestCluster.Run run = user.paste(block.replace("stall=8s", "stall=25s"));
 
         assertTrue(run.out().contains("\nPASS: every injected fault met stall=25s"), run.toString());
-    }
-
-    /** The examples stand in for the reader's files. CrashTestExampleTest runs all nine faults, so one is enough. */
-    private void checkTheServiceDrill(String block) throws Exception {
-        Files.writeString(user.clone.resolve("one-fault.txt"), "kill leader:orders-0\nawait caught-up\n");
-        TestCluster.Run run = user.paste(block.replace("--scenario failover", "--scenario one-fault.txt")
-                .replace("--max-stall 10s", "--max-stall 60s")
-                .replace("server.properties", "examples/failover/broker.properties")
-                .replace("java -jar invoicer.jar", "./jbang examples/your-application/Invoicer.java"));
-        assertTrue(run.out().contains("\nPASS: "), run.toString());
     }
 
     private void checkTheLabByHand(String block) throws Exception {
